@@ -61,27 +61,34 @@ def managed_files(program: str, path: str) -> list[dict[str, Any]]:
 
 
 def program_script(program: str) -> str:
-    """Return the source of a program as a single script.
-
-    Raise ClusterError if the program imports other modules of `cluster_node`.
+    """Return the source of a program as a single script, which includes the modules that the program imports.
 
     Args:
         program: The module's name, relative to `cluster_node`. The module must have a function `main`.
     """
     main_module, *other_modules = program_modules(program)
     if other_modules:
-        message = f"the program {program} has several files, so it cannot be sent as one script"
-        raise ClusterError(message, why=f"it imports {', '.join(other_modules)}", hint="install it in a directory")
+        return embedding_script(program, f"from {main_module} import main; raise SystemExit(main())")
     return source_path(main_module).read_text(encoding="utf-8") + MAIN_CALL
+
+
+def embedding_script(module: str, statement: str) -> str:
+    """Return a script that runs one line of Python, which can import this module of `cluster_node`."""
+    importer = source_path(f"{PACKAGE}.base.embedded").read_text(encoding="utf-8")
+    return f"{importer}\n\nwith importable({module_sources(module)!r}):\n    {statement}\n"
+
+
+def module_sources(program: str) -> dict[str, str]:
+    """Return the text of each module and package that a program needs, by name."""
+    names = {name for module in program_modules(program) for name in (module, *parent_packages(module))}
+    return {name: source_path(name).read_text("utf-8") for name in sorted(names, key=source_path)}
 
 
 def program_files(program: str) -> dict[str, str]:
     """Return the content of each file of a program. The keys are paths relative to the program's directory."""
-    module_names = program_modules(program)
-    paths = {source_path(name) for module in module_names for name in (module, *parent_packages(module))}
     root = bundled_path(PACKAGE).parent
-    texts = {str(path.relative_to(root)): path.read_text("utf-8") for path in sorted(paths)}
-    return {"__main__.py": MAIN_TEMPLATE.format(module=module_names[0]), **texts}
+    texts = {str(source_path(name).relative_to(root)): text for name, text in module_sources(program).items()}
+    return {"__main__.py": MAIN_TEMPLATE.format(module=program_modules(program)[0]), **texts}
 
 
 @cache

@@ -16,7 +16,7 @@ class Precheck:
     """A program that runs on all nodes, and a function that decides from its output whether a run can begin.
 
     Attributes:
-        program: A module of `cluster_node` that imports no other module of that package. Its function `main`
+        program: A module of `cluster_node`. Its function `main`
             prints JSON.
         arguments: Returns the program's arguments for a node.
         check: Receives each node's output and the valid secrets. It raises ClusterError if the run would

@@ -7,7 +7,6 @@ from pathlib import Path
 
 import pytest
 
-from cluster_cli.base.node_programs import program_modules
 from cluster_cli.render.stages import ROLES
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
@@ -104,18 +103,10 @@ def test_subnets_of_labs_do_not_overlap() -> None:
     assert not overlapping
 
 
-def test_installed_programs_keep_their_form() -> None:
-    """A program is one file or a directory, depending on its imports. On a node, neither can replace the other.
-
-    If a program changes its form, install it at a new path, remove the old one, and update this list.
-    """
-    texts = (path.read_text() for path in ROOT.glob("roles/*/*/*.yml"))
-    installed = {name for text in texts for name in re.findall(r"core\.program', '([\w.]+)', path=", text)}
-    assert {name for name in installed if len(program_modules(name)) == 1} == {
-        "galera.reform",
-        "galera.state",
-        "hardening.restart_outdated",
-        "logs.reader",
-        "logs.recovery",
-        "logs.spool",
-    }
+def test_units_start_programs_with_python() -> None:
+    """A program is one file or a directory, depending on its imports. Only `python3 PATH` starts both."""
+    tasks = "".join(path.read_text() for path in ROOT.glob("roles/*/*/*.yml"))
+    programs = set(re.findall(r"core\.program', '[\w.]+', path=(\w+)", tasks))
+    units = "".join(path.read_text() for path in ROOT.glob("roles/*/templates/**/*.j2"))
+    assert programs
+    assert not programs & set(re.findall(r"^Exec\w+=[-+!]*\{\{ (\w+)", units, re.MULTILINE))

@@ -10,11 +10,13 @@ import pytest
 from cluster_cli.base import node_programs
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.node_programs import managed_files, program_script
+from tests.paths import ROOT
 
 MODULES = {
     "__init__": '"""Programs."""\n',
     "base/__init__": "",
     "base/files": "def read() -> str:\n    return 'read'\n",
+    "base/embedded": (ROOT / "cluster_node/base/embedded.py").read_text(),
     "base/unused": "",
     "logs/__init__": "",
     "logs/single": "def main() -> int:\n    print('single')\n    return 3\n",
@@ -65,9 +67,17 @@ def test_a_program_without_imports_is_installed_as_one_file(tmp_path: Path) -> N
     assert result.returncode == 3
 
 
-def test_a_program_with_imports_cannot_be_sent_over_stdin() -> None:
-    with pytest.raises(ClusterError, match=r"it imports cluster_node\.base\.files, cluster_node\.logs\.late"):
-        program_script("logs.program")
+def test_a_program_with_imports_can_be_sent_over_stdin() -> None:
+    script = program_script("logs.program")
+    result = subprocess.run([sys.executable, "-I", "-"], input=script, text=True, capture_output=True, check=False)
+    assert (result.stdout, result.stderr, result.returncode) == ("read late\n", "", 0)
+
+
+def test_a_script_leaves_no_modules_in_its_process() -> None:
+    before = dict(sys.modules)
+    with pytest.raises(SystemExit):
+        exec(program_script("logs.program"), {})  # noqa: S102
+    assert sys.modules == before
 
 
 def test_the_error_names_a_missing_program() -> None:

@@ -20,8 +20,7 @@ description:
   - The files are the module and all modules of C(cluster_node) that it imports, even inside functions. Start
     the program with C(python3 -IB PATH).
   - A program that imports no other module of C(cluster_node) is installed as one file, and any other program as a
-    directory. If you add such an import to a one-file program, give the program a new path, because a directory
-    cannot replace a file. Remove the old file with C(state=absent).
+    directory. Either form replaces the other.
   - Files of earlier versions in the program's directory are removed.
 options:
   _terms:
@@ -30,8 +29,7 @@ options:
   path:
     description:
       - Where the program is installed.
-      - Without this option, the lookup returns the source of the program, to be piped into Python. The program
-        must then be a single file.
+      - Without this option, the lookup returns the source of the program, as one script, to be piped into Python.
     type: str
 """
 

@@ -4,6 +4,7 @@ import os
 import shutil
 
 BYTECODE = "__pycache__"
+NO_FILE = (FileNotFoundError, NotADirectoryError, IsADirectoryError)  # the errors of opening a path without a file
 
 
 def create(path):
@@ -13,6 +14,12 @@ def create(path):
     create(os.path.dirname(path))
     os.mkdir(path)
     os.chmod(path, 0o755)
+
+
+def nearest(path):
+    """Return the innermost directory that contains a path, or will contain it. A file in the way is skipped."""
+    parent = os.path.dirname(path)
+    return parent if os.path.isdir(parent) else nearest(parent)
 
 
 def files_below(folder):

@@ -102,7 +102,7 @@ def record_files(paths):
     for path in new:
         if os.path.islink(path):
             ledger["links"].append([path, os.readlink(path)])
-        if os.path.exists(path):
+        if os.path.isfile(path):
             os.makedirs(ORIGINALS, mode=0o700, exist_ok=True)
             copy_with_owner(path, original_path(path))
             flush(original_path(path), ORIGINALS)

@@ -8,9 +8,9 @@ import hashlib
 import os
 
 from ansible_collections.cluster.core.plugins.module_utils import file_digests, folders, ledger
-from ansible_collections.cluster.core.plugins.module_utils.file_changes import files_below
 
 FOLDER = "/run/cluster/previous"
+SUFFIX = ".previous"  # a path can have been both a file and a directory, so the copies need other names
 
 
 def backup_path(kind, path):
@@ -18,7 +18,7 @@ def backup_path(kind, path):
 
     `kind` is "replaced", or "created" for a file that did not exist before.
     """
-    return os.path.join(FOLDER, kind, path.lstrip("/"))
+    return os.path.join(FOLDER, kind, path.lstrip("/") + SUFFIX)
 
 
 def back_up(paths):
@@ -28,9 +28,9 @@ def back_up(paths):
     for path in paths:
         if any(os.path.exists(backup_path(kind, path)) for kind in ("replaced", "created")):
             continue
-        target = backup_path("replaced" if os.path.exists(path) else "created", path)
+        target = backup_path("replaced" if os.path.isfile(path) else "created", path)
         os.makedirs(os.path.dirname(target), exist_ok=True)
-        if os.path.exists(path):
+        if os.path.isfile(path):
             ledger.copy_with_owner(path, target)
         else:
             open(target, "w").close()
@@ -40,9 +40,12 @@ def list_backed_up(paths):
     """Return the files that have a backup. `paths` lists the files and directories to check."""
     originals = set()
     for kind in ("replaced", "created"):
-        start = len(backup_path(kind, "")) - 1  # the index at which the original path begins in the path of a copy
-        names = (name for path in paths for name in files_below(backup_path(kind, path)))
-        originals |= {name[start:] for name in names if os.path.isfile(name)}
+        root = os.path.join(FOLDER, kind)
+        below = (name for path in paths for name in folders.files_below(root + path))
+        copies = [*(backup_path(kind, path) for path in paths), *below]
+        originals |= {
+            name[len(root) : -len(SUFFIX)] for name in copies if name.endswith(SUFFIX) and os.path.isfile(name)
+        }
     return sorted(originals)
 
 
@@ -67,17 +70,19 @@ def read(path):
         with open(path, "rb") as handle:
             info = os.fstat(handle.fileno())
             return handle.read(), info.st_mode & 0o7777, info.st_uid, info.st_gid
-    except FileNotFoundError:
+    except folders.NO_FILE:
         return None
 
 
 def write(versions):
     """Write file versions as returned by `read`. Delete a file whose version is None."""
     for path, version in versions.items():
-        if version:
-            replace(path, *version)
-        elif os.path.exists(path):
+        if not version and os.path.isfile(path):
             os.unlink(path)
+    for path, version in versions.items():
+        if version:
+            folders.remove_empty(path)
+            replace(path, *version)
     digests = {path: version and hashlib.sha256(version[0]).hexdigest() for path, version in versions.items()}
     file_digests.record_digests(digests)
 

@@ -34,6 +34,7 @@ description:
   - If only the comments of a systemd unit file change, M(cluster.core.service_config) leaves the service running.
   - A target that is a mount point, such as /etc/hosts in a container, is written in place.
   - Python modules for which C(folder) is set are compiled, so that their program starts faster.
+  - A C(folder) replaces a file at its path. A file replaces a directory that has only files of this module.
 options:
   files:
     description: The files, in the order in which they are replaced.
@@ -121,7 +122,7 @@ def read(path):
     try:
         with open(path, encoding="utf-8", errors="surrogateescape", newline="") as handle:
             return handle.read()
-    except FileNotFoundError:
+    except folders.NO_FILE:
         return None
 
 
@@ -146,8 +147,9 @@ def file_attributes(module, item, path):
 
 def stage(module, item):
     """Write the new text to a temporary file in the same directory and check it. Return the temporary path."""
-    folder = os.path.dirname(item["path"])
-    folders.create(folder)
+    if not os.path.isfile(item["folder"] or ""):
+        folders.create(os.path.dirname(item["path"]))
+    folder = folders.nearest(item["path"])
     try:
         handle, staged = tempfile.mkstemp(prefix=".cluster-", suffix=os.path.basename(item["path"]), dir=folder)
         module.add_cleanup_file(staged)
@@ -188,6 +190,8 @@ def compile_python(item):
 
 def replace(module, item, staged):
     """Rename the temporary file to its target. If the target is a mount point, write to it instead."""
+    folders.remove_empty(item["path"])
+    folders.create(os.path.dirname(item["path"]))
     try:
         os.rename(staged, item["path"])
     except OSError as error:
@@ -217,11 +221,29 @@ def make_diff(item, before):
 def find_unlisted(files):
     """Yield an item with the state "absent" for each file that is below a `folder` but not in `files`."""
     listed = {item["path"] for item in files}
-    defaults = {key: option.get("default") for key, option in FILE_OPTIONS.items()}
     for folder in sorted({item["folder"] for item in files if item["folder"]}):
-        for path in folders.files_below(folder):
-            if path not in listed:
-                yield {**defaults, "path": path, "folder": folder, "state": "absent"}
+        yield from (absent(path, folder) for path in folders.files_below(folder) if path not in listed)
+
+
+def find_other_forms(module, files):
+    """Yield the files to remove because a file becomes a directory, or a directory becomes a file."""
+    for folder in sorted({item["folder"] for item in files if item["folder"]}):
+        if os.path.isfile(folder):
+            yield {**absent(folder, folder), "in_the_way": True}
+    for path in (item["path"] for item in files if item["state"] != "kept" and os.path.isdir(item["path"])):
+        contents = folders.files_below(path)
+        if os.path.islink(path) or not {*contents} <= {*ledger.read()["created"]}:
+            module.fail_json(
+                msg=f"{path} must be a file, but is a directory with files that `cluster` did not write. "
+                "Move it away, then run the command again. No file was replaced."
+            )
+        yield from ({**absent(name, path), "in_the_way": True} for name in contents)
+
+
+def absent(path, folder):
+    """Return the item that removes a file from a `folder`."""
+    defaults = {key: option.get("default") for key, option in FILE_OPTIONS.items()}
+    return {**defaults, "path": path, "folder": folder, "state": "absent"}
 
 
 def exclude_user_files(module):
@@ -233,6 +255,12 @@ def exclude_user_files(module):
         ledger.add("placeholders", [list(pair) for pair in marks.items()])
         file_digests.record_digests(dict.fromkeys(replaced))
     return [item for item in files if item["path"] not in replaced]
+
+
+def all_items(module):
+    """Return the files to manage, and the files that must be removed for them."""
+    files = exclude_user_files(module)
+    return [*files, *find_unlisted(module.params["files"]), *find_other_forms(module, files)]
 
 
 def find_changes(module):
@@ -275,10 +303,13 @@ def apply(module):
             staged = [(item, stage(module, item)) for item, before in changes if item["state"] == "present"]
         ledger.record_files(changed)
         previous_files.back_up(changed)
+        for item, _before in changes:
+            if item.get("in_the_way"):
+                os.unlink(item["path"])
         for item, path in staged:
             replace(module, item, path)
         for item, _before in changes:
-            if item["state"] == "absent":
+            if item["state"] == "absent" and not item.get("in_the_way"):
                 os.unlink(item["path"])
         for folder in {item["folder"] for item, _before in changes if item["folder"]}:
             folders.remove_empty(folder)
@@ -323,7 +354,7 @@ def main():
     module.no_log_values.update(filter(None, secrets))
     if module.params["look"] and not module.check_mode:
         login_rollback.roll_back_pending(module)
-    module.params["files"] = [*exclude_user_files(module), *find_unlisted(module.params["files"])]
+    module.params["files"] = all_items(module)
     result = look(module) if module.params["look"] else apply(module)
     del module.params["files"]  # otherwise Ansible would send all files back with the result
     module.exit_json(**result)

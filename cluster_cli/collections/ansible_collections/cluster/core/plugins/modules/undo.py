@@ -10,6 +10,7 @@ import socket
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import (
     accepted_services,
+    folders,
     initial_state,
     ledger,
     umask,
@@ -132,11 +133,13 @@ def restore_files(changes):
     """Delete the files that `cluster` created, and restore the files and links that it replaced."""
     user_files = {path for path, mark in changes["placeholders"] if ledger.is_replaced_by_user(path, mark)}
     for path in changes["created"]:
-        if os.path.lexists(path) and path not in user_files:
+        is_folder = os.path.isdir(path) and not os.path.islink(path)  # a program that has become a directory
+        if os.path.lexists(path) and path not in user_files and not is_folder:
             os.unlink(path)
     for path in changes["replaced"]:
         original = ledger.original_path(path)
         if os.path.exists(original) and path not in user_files:
+            folders.remove_empty(path)
             os.makedirs(os.path.dirname(path), exist_ok=True)
             if os.path.ismount(path):  # such as /etc/hosts in a container; it cannot be replaced, only overwritten
                 shutil.copyfile(original, path)
@@ -169,7 +172,7 @@ def restore_hostname_and_zone(initial):
 
 def undo(module, changes):
     """Undo all changes. Return the units that were started again, and a message for each item that remains."""
-    initial, folders = initial_state.read(), data_folders()
+    initial, data = initial_state.read(), data_folders()
     stopped, restart_previous = accepted_services.read()["stopped"], module.params["restart_previous"]
     units = Units(module, changes, initial, stopped, restart_previous)
     units.stop_and_clean()
@@ -188,7 +191,7 @@ def undo(module, changes):
     restarted, kept = restore_services(module, units, changes)
     units.remove_broken_links()
     unlisted_files.remove(module, changes)
-    return restarted, [*kept, *describe_remaining(initial, changes, folders)]
+    return restarted, [*kept, *describe_remaining(initial, changes, data)]
 
 
 def restore_services(module, units, changes):
