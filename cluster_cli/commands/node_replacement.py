@@ -7,7 +7,6 @@ import json
 from collections.abc import Mapping
 from dataclasses import asdict
 from functools import partial
-from typing import Any
 
 import click
 
@@ -19,6 +18,7 @@ from cluster_cli.commands.node_removal import show_remaining, uninstall
 from cluster_cli.commands.node_traffic import apply_unverified, open_drained_workspace
 from cluster_cli.commands.node_turns import NodeChange, change_nodes
 from cluster_cli.commands.timeline import Timeline, print_wait, warn_unapplied_changes
+from cluster_cli.contract.document import Document
 from cluster_cli.operations.nodes_in_use import unreachable_machines
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade import system_tables
@@ -80,7 +80,7 @@ def replace_node(node: str, settings: Mapping[str, str], options: Options) -> in
     return Exit.OK
 
 
-def refuse_older_software(workspace: Workspace, document: Mapping[str, Any], node: str, release: str) -> None:
+def refuse_older_software(workspace: Workspace, document: Document, node: str, release: str) -> None:
     """Raise ClusterError if a lab node with this release could not copy its data from the other nodes."""
     topology, newer_releases = workspace.topology, RELEASE_ORDER[RELEASE_ORDER.index(release) + 1 :]
     newer_nodes = [name for name in topology.nodes if node_suite(topology, name) in newer_releases]

@@ -1,8 +1,7 @@
 """Change one node at a time: drain it, change it, test it, and let it serve clients again."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any
 
 import click
 
@@ -10,6 +9,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.commands.node_changes import Options
 from cluster_cli.commands.node_traffic import direct_traffic, open_drained_workspace, with_nodes_drained
 from cluster_cli.commands.timeline import Timeline
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.members import is_node_healthy
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.up import VERIFY
@@ -110,7 +110,7 @@ def change_node(change: NodeChange, previous_node: str, options: Options, timeli
     timeline.log(node, "is healthy")
 
 
-def hand_over_writes(workspace: Workspace, document: Mapping[str, Any], node: str, timeline: Timeline) -> None:
+def hand_over_writes(workspace: Workspace, document: Document, node: str, timeline: Timeline) -> None:
     """Switch over each service whose primary is this node, if another node can take over the writes."""
     if services_to_switch_over(workspace.topology, document, node):
         timeline.log(node, "its writes move to another node")

@@ -2,7 +2,6 @@
 
 import json
 from pathlib import Path
-from typing import Any
 
 import click
 
@@ -37,22 +36,24 @@ def command(context: click.Context, cluster: Path, watch: bool, every: float, ou
     from cluster_cli.commands.show.console import show
     from cluster_cli.commands.show.status import status_screen
     from cluster_cli.commands.show.watch import watch as watch_status
+    from cluster_cli.contract.document import Document
     from cluster_cli.nodes.lock.current_run import active_local_run, describe_run
     from cluster_cli.operations.drills.last import last_drills
     from cluster_cli.operations.removed_nodes import removed_nodes
     from cluster_cli.operations.status.gather import gather
     from cluster_cli.providers.containers.workspace_lab import is_down
     from cluster_cli.render.workspace import Workspace, short_path
+    from cluster_cli.services.monitoring.service import LAST_RUNS
 
     workspace = Workspace.open(cluster)
     removed = removed_nodes(workspace)
     cluster_flag = "" if short_path(workspace) == "." else f" -C {short_path(workspace)}"
 
-    def read_status() -> dict[str, Any]:
+    def read_status() -> Document:
         document = gather(workspace.topology, workspace.inventory)
         document["at_work"] = document["at_work"] or active_local_run(workspace.paths.lock)
         document["removed_nodes"] = removed
-        document["drills"] = last_drills(workspace.paths.state, document["runs"])
+        document["drills"] = last_drills(workspace.paths.state, LAST_RUNS.of(document))
         document["next"] = [f"{command}{cluster_flag}" for command in document["next"]]
         return document
 

@@ -3,7 +3,8 @@
 from collections.abc import Mapping, Sized
 from dataclasses import dataclass, field
 
-from cluster_cli.contract.members import Document, Members
+from cluster_cli.contract.document import Document
+from cluster_cli.contract.members import Members
 
 MIN_VOTERS = 3  # the smallest number of voting nodes that tolerates the failure of one node
 

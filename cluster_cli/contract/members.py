@@ -2,11 +2,9 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sized
 from dataclasses import dataclass, field
-from typing import Any
 
+from cluster_cli.contract.document import Document, WriterRow, writer_row
 from cluster_node.base.majority import majority_of
-
-Document = Mapping[str, Any]  # the status document, which `cluster status -o json` prints
 
 
 def majority(nodes: Sized) -> int:
@@ -17,7 +15,7 @@ def majority(nodes: Sized) -> int:
 def is_node_healthy(document: Document, node: str) -> bool:
     """Return whether a node is reachable and all its systemd units are active."""
     row = document["nodes"][node]
-    return bool(row["reachable"]) and all(state == "active" for state in row["units"].values())
+    return row["reachable"] and all(state == "active" for state in row["units"].values())
 
 
 def no_backlog(_document: Document) -> int:
@@ -47,8 +45,8 @@ class Members:
             continues while they move data.
         state: The path of keys to the service's entry in the status document, for example ("databases", "main").
             Set `state` only for a service in which a single node accepts the writes. Such a service must support
-            `cluster switchover NAME`. In the entry, the key `primary` names the node that accepts the writes. The
-            entry can also have the key `writable`.
+            `cluster switchover NAME`. The entry needs the key `primary`, and can have the other keys of
+            `WriterRow`.
         addresses: The virtual IPs that the nodes share. A drained node (one taken out of service) releases them.
         balanced: Whether load balancers send requests to the nodes. A drained node gets no requests.
         impact: For each node, a description of the effect on clients while the node is upgraded. The
@@ -98,12 +96,9 @@ class Members:
         """Return the healthy nodes."""
         return frozenset(node for node in self.nodes if self.is_healthy(document, node))
 
-    def status_entry(self, document: Document) -> Mapping[str, Any]:
+    def status_entry(self, document: Document) -> WriterRow:
         """Return the service's entry in the status document, at the path `state`; empty if `state` is not set."""
-        entry: Mapping[str, Any] = document if self.state else {}
-        for key in self.state:
-            entry = entry[key]
-        return entry
+        return writer_row(document, *self.state) if self.state else {}
 
     def primary(self, document: Document) -> str | None:
         """Return the node that accepts writes; None if there is none."""

@@ -121,7 +121,7 @@ class Service:
     log_files: Callable[[Topology, str], Iterable[tuple[str, str]]] = no_items
     snapshots: Callable[[Topology], Iterable[Snapshots]] = no_items
     drills: Callable[[Topology], Iterable[DrillTarget]] = no_items
-    status: tuple[Status, ...] = ()
+    status: tuple[Status[Any], ...] = ()
     precheck: Precheck | None = None
     stop_if_removed: tuple[str, ...] = ()
     may_fail: bool = False

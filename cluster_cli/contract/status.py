@@ -3,11 +3,14 @@
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, NamedTuple
+from typing import Generic, NamedTuple, TypeVar, cast
 
 from cluster_cli.base.outcome import NOT_RUN, Outcome
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.host import Host
 from cluster_cli.topology.model import Topology
+
+Part = TypeVar("Part")
 
 
 @dataclass(frozen=True)
@@ -40,24 +43,26 @@ class StatusProblem(NamedTuple):
     command: str = "cluster verify"
 
 
-def no_problems(_topology: Topology, _document: Mapping[str, Any]) -> tuple[()]:
+def no_problems(_topology: Topology, _document: Document) -> tuple[()]:
     """Return no problems."""
     return ()
 
 
-def no_rows(_part: Any) -> tuple[()]:
+def no_rows(_part: object) -> tuple[()]:
     """Return no rows."""
     return ()
 
 
-def no_split_brain(_part: Any) -> bool:
+def no_split_brain(_part: object) -> bool:
     """Return False. This is the default for services that cannot have a split brain."""
     return False
 
 
 @dataclass(frozen=True)
-class Status:
+class Status(Generic[Part]):
     """A service's part of the status document, which `cluster status -o json` prints.
+
+    `Part` is the type of that part, usually a dictionary of TypedDicts.
 
     Attributes:
         part: The key of this part in the document.
@@ -71,12 +76,11 @@ class Status:
 
     part: str
     queries: Callable[[Topology, Host], Mapping[str, str]]
-    describe: Callable[[QueryResults], Any]
-    problems: Callable[[Topology, Mapping[str, Any]], Iterable[StatusProblem | str]] = no_problems
-    rows: Callable[[Any], Iterable[tuple[str, str]]] = no_rows
-    shows_split_brain: Callable[[Any], bool] = no_split_brain
+    describe: Callable[[QueryResults], Part]
+    problems: Callable[[Topology, Document], Iterable[StatusProblem | str]] = no_problems
+    rows: Callable[[Part], Iterable[tuple[str, str]]] = no_rows
+    shows_split_brain: Callable[[Part], bool] = no_split_brain
 
-
-def node_reachability(document: Mapping[str, Any]) -> dict[str, bool]:
-    """Return for each node whether it is reachable, according to the status document."""
-    return {name: row["reachable"] for name, row in document["nodes"].items()}
+    def of(self, document: Document) -> Part:
+        """Return this part of a status document."""
+        return cast("Mapping[str, Part]", document)[self.part]

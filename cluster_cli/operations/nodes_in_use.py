@@ -30,7 +30,9 @@ def refuse_primaries(workspace: Workspace, nodes: Sequence[str], *, removing: bo
     """
     members = cluster_of(workspace.topology).members()
     affected = [group for group in members if group.state and set(nodes) & set(group.nodes)]
-    document = gather(workspace.topology, workspace.inventory) if affected else {}
+    if not affected:
+        return
+    document = gather(workspace.topology, workspace.inventory)
     for group in affected:
         primary = group.primary(document)
         if primary in nodes:

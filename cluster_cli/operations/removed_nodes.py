@@ -14,6 +14,9 @@ from cluster_cli.providers.containers.workspace_lab import lab_nodes, open_lab
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
 from cluster_cli.services.backup.status import QUERY, last_runs
+from cluster_cli.services.backup.status import STATUS as BACKUPS
+from cluster_cli.services.database.status import STATUS as DATABASES
+from cluster_cli.services.database.status_rows import DatabaseRow
 
 STAGE, TITLE = "removal", "Remove nodes that are not in the topology"
 NO_BACKUPS = '{"databases": {}}'
@@ -52,8 +55,8 @@ def remove(run: Run, names: Sequence[str]) -> None:
     with run.stage(STAGE, TITLE):
         workspace = run.workspace
         lab, document = open_lab(workspace), gather(workspace.topology, workspace.render())
-        refuse_data_loss(names, document["databases"])
-        if document["backups"]:
+        refuse_data_loss(names, DATABASES.of(document))
+        if BACKUPS.of(document):
             refuse_removed_backups(
                 with_backups(document, {name: backup_report(lab, name) for name in names}), names
             )
@@ -91,7 +94,7 @@ def with_backups(document: Mapping[str, Any], reports: Mapping[str, Mapping[str,
     return {**document, "backups": backups, "nodes": {**document["nodes"], **reachable}}
 
 
-def refuse_data_loss(names: Sequence[str], databases: Mapping[str, Mapping[str, Any]]) -> None:
+def refuse_data_loss(names: Sequence[str], databases: Mapping[str, DatabaseRow]) -> None:
     """Raise ClusterError if none of a database's remaining nodes accepts writes."""
     for database, row in databases.items():
         if not row["writable"] and not row.get("read_only_site"):

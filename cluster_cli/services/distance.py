@@ -4,9 +4,9 @@ A lab is a test cluster in local containers.
 """
 
 import re
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
@@ -75,18 +75,19 @@ def describe_cuts(answers: QueryResults) -> dict[str, list[str]]:
     return cuts
 
 
-def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
+def problems(_: Topology, document: Document) -> Iterator[StatusProblem]:
     """Yield a problem for each site that is cut off."""
-    for site in document["cut_sites"]:
+    for site in STATUS.of(document):
         yield StatusProblem(f"site {site} is cut off from the other sites", "cluster site reconnect")
 
 
+STATUS: Status[dict[str, list[str]]] = Status("cut_sites", queries, describe_cuts, problems)
 DISTANCE = Service(
     name="distance",
     title="Delay packets between sites",
     roles=("distance",),
     on_node=on_node,
     rules=(distance_needs_two_sites,),
-    status=(Status("cut_sites", queries, describe_cuts, problems),),
+    status=(STATUS,),
     stop_if_removed=(UNIT,),
 )

@@ -1,12 +1,13 @@
 """Define the keepalived service, which moves virtual IPs between the nodes of a load balancer with VRRP."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from math import ceil
 from typing import Any
 
 from cluster_cli.base.addresses import is_address
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.declarations import RestartableUnit
+from cluster_cli.contract.document import Document, VirtualIpRow
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.contract.unknown import unknown_nodes, unknown_problem
@@ -155,7 +156,7 @@ def addresses_on_node(outcome: Outcome) -> set[str]:
     }
 
 
-def describe_virtual_ips(answers: QueryResults) -> dict[str, Any]:
+def describe_virtual_ips(answers: QueryResults) -> dict[str, VirtualIpRow]:
     """Return the nodes that hold each virtual IP. Normally, exactly one node holds it."""
     addresses_by_node = {
         name: addresses_on_node(outcome) for name, outcome in answers.for_query("addresses").items()
@@ -172,7 +173,7 @@ def describe_virtual_ips(answers: QueryResults) -> dict[str, Any]:
     }
 
 
-def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[str | StatusProblem]:
+def problems(_: Topology, document: Document) -> Iterator[str | StatusProblem]:
     """Yield a message for each virtual IP that is not held by exactly one node."""
     for address, row in document["virtual_ips"].items():
         if not row["holders"] and row["unknown"]:

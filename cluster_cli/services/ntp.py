@@ -2,12 +2,13 @@
 
 import csv
 import io
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
+from typing import Any, TypedDict
 
 from cluster_cli.base.keys import hexadecimal_key
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.declarations import Listener, RestartableUnit, SecretDeclaration
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.limits import MAX_OFFSET_SECONDS
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.service import Cluster, Role, Service
@@ -82,7 +83,15 @@ def members(topology: Topology) -> Iterator[Members]:
 UNSYNCHRONISED = 3  # NTP's leap indicator for "clock unsynchronised" (RFC 5905, figure 9)
 
 
-def clock_state(outcome: Outcome) -> dict[str, Any]:
+class ClockRow(TypedDict):
+    """The state of a node's clock. The numbers are None if chrony does not answer."""
+
+    synchronised: bool
+    offset_seconds: float | None
+    stratum: int | None
+
+
+def clock_state(outcome: Outcome) -> ClockRow:
     """Parse the output of `chronyc -c tracking` into the clock's state, offset and stratum (see chronyc(1))."""
     row = next(csv.reader(io.StringIO(outcome.stdout)), [])
     if outcome.rc or len(row) < 14:
@@ -94,24 +103,30 @@ def clock_state(outcome: Outcome) -> dict[str, Any]:
     }
 
 
-def describe_clocks(answers: QueryResults) -> dict[str, Any]:
+def describe_clocks(answers: QueryResults) -> dict[str, ClockRow]:
     """Return the state of each node's clock."""
     outcomes = answers.for_query("time")
     return {host.name: clock_state(outcomes[host.name]) for host in answers.hosts_with_role("ntp")}
 
 
-def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
+def problems(_: Topology, document: Document) -> Iterator[StatusProblem]:
     """Yield a problem for each reachable node whose clock is not synchronised or has too large an offset."""
-    for name, row in document["time"].items():
+    for name, row in STATUS.of(document).items():
         if not document["nodes"][name]["reachable"] or "time" in document["nodes"][name]["unanswered"]:
             continue
         command = f"cluster exec -n {name} 'chronyc sources'"
         if not row["synchronised"]:
             yield StatusProblem(f"{name}: the clock is not synchronised", command)
-        elif abs(row["offset_seconds"]) > MAX_OFFSET_SECONDS:
+        elif abs(row["offset_seconds"] or 0) > MAX_OFFSET_SECONDS:
             yield StatusProblem(f"{name}: the clock is {row['offset_seconds']:+.3f} s off", command)
 
 
+STATUS: Status[dict[str, ClockRow]] = Status(
+    "time",
+    lambda _, host: {"time": "chronyc -n -c tracking"} if "ntp" in host.groups else {},
+    describe_clocks,
+    problems,
+)
 NTP = Service(
     name="ntp",
     title="Synchronise the clocks",
@@ -129,12 +144,5 @@ NTP = Service(
     ),
     members=members,
     restartable_units=lambda topology, _: [RestartableUnit("chrony")] if topology.time else [],
-    status=(
-        Status(
-            "time",
-            lambda _, host: {"time": "chronyc -n -c tracking"} if "ntp" in host.groups else {},
-            describe_clocks,
-            problems,
-        ),
-    ),
+    status=(STATUS,),
 )

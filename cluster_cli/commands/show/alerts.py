@@ -6,6 +6,8 @@ from typing import Any
 from rich.console import Group
 from rich.text import Text
 
+from cluster_cli.services.monitoring.firing_alerts import AlertRow
+
 Document = Mapping[str, Any]
 STYLES = {"critical": "bold red", "warning": "yellow"}
 
@@ -22,7 +24,7 @@ def alerts_text(document: Document) -> Group:
     return Group(*unreachable, *(line for row in document["alerts"] for line in alert_lines(row)))
 
 
-def alert_lines(row: Mapping[str, Any]) -> Iterator[Text]:
+def alert_lines(row: AlertRow) -> Iterator[Text]:
     """Yield a line with an alert's name, severity and start time, followed by its summary and its runbook."""
     firing = row["state"] == "firing"
     description = row["severity"] if firing else f"{row['severity']}, {row['state']}"
@@ -33,7 +35,7 @@ def alert_lines(row: Mapping[str, Any]) -> Iterator[Text]:
     yield Text(f"  {row['runbook']}", style="dim")
 
 
-def status_lines(rows: list[dict[str, Any]]) -> Iterator[Text]:
+def status_lines(rows: list[AlertRow]) -> Iterator[Text]:
     """Yield the line that `cluster status` prints for each firing alert."""
     for row in rows:
         if row["state"] == "firing":

@@ -11,7 +11,7 @@ from cluster_cli.base.counts import count, format_size
 from cluster_cli.base.durations import short_duration
 from cluster_cli.commands.show.columns import Cell, Columns, header_row
 from cluster_cli.operations.backups.nodes import Selection
-from cluster_cli.services.backup.status import DATABASE_KINDS, FILE_KINDS
+from cluster_cli.services.backup.status import DATABASE_KINDS, FILE_KINDS, Backups
 
 Document = Mapping[str, Any]
 HEADER = ("id (time in UTC)", "node", "size", "stored", "duration", "tested")
@@ -180,7 +180,7 @@ def stored_lines(runs: Sequence[Document]) -> Iterator[str]:
             yield f"{node}: deleted {count(len(result['gone']), 'expired backup')} of {run['database']}"
 
 
-def status_lines(rows: Mapping[str, Any]) -> Iterator[Text]:
+def status_lines(rows: Backups) -> Iterator[Text]:
     """Yield the lines of `cluster status` that show how old the latest backups are."""
     for database, nodes in rows.items():
         for node, states in nodes.items():

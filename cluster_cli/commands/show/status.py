@@ -3,7 +3,6 @@
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import groupby, zip_longest
 from operator import itemgetter
-from typing import Any
 
 from rich.console import Group, RenderableType
 from rich.text import Text
@@ -11,17 +10,27 @@ from rich.text import Text
 from cluster_cli.commands.show import alerts
 from cluster_cli.commands.show.backups import status_lines
 from cluster_cli.commands.show.columns import Cell, Columns
+from cluster_cli.contract.document import Document, NodeRow
 from cluster_cli.contract.unknown import UNKNOWN, state_text
 from cluster_cli.operations.status.gather import applied_units, gather, pending_note
 from cluster_cli.render.drawing import Health
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services import SERVICES
+from cluster_cli.services.backup.status import STATUS as BACKUPS
 from cluster_cli.services.database.replication_node import format_delay
 from cluster_cli.services.database.restore_note import FINISHED_PHASES
-from cluster_cli.services.load_balancer.status import is_reported
+from cluster_cli.services.database.status import STATUS as DATABASES
+from cluster_cli.services.database.status_rows import (
+    DatabaseRow,
+    StandbyRow,
+)
+from cluster_cli.services.load_balancer.status import STATUS as BALANCERS
+from cluster_cli.services.load_balancer.status import BackendRow, is_reported
 from cluster_cli.services.logs import status as shipping
+from cluster_cli.services.monitoring.service import ALERTS
+from cluster_cli.services.ntp import STATUS as CLOCKS
+from cluster_cli.services.ntp import ClockRow
 
-Document = Mapping[str, Any]
 NODE_LABELS = {"ok": ("ok", "green"), "warn": ("problem", "yellow"), "bad": ("no answer", "bold red")}
 
 
@@ -64,9 +73,9 @@ def tables(document: Document) -> Iterator[RenderableType]:
     yield Columns(
         [*vip_rows(document), *backend_rows(document), *database_rows(document), *service_rows(document)]
     )
-    yield from status_lines(document["backups"])
-    yield from map(Text, shipping.summary_lines(document["logs"]))
-    yield from alerts.status_lines(document["alerts"])
+    yield from status_lines(BACKUPS.of(document))
+    yield from map(Text, shipping.summary_lines(shipping.STATUS.of(document)))
+    yield from alerts.status_lines(ALERTS.of(document))
     yield from drill_lines(document.get("drills", ()))
 
 
@@ -86,7 +95,7 @@ def node_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
 
     The column `clock` exists only if the cluster manages the time.
     """
-    titles = ("node", "address", "state", "services", "disk", *(["clock"] if document["time"] else []))
+    titles = ("node", "address", "state", "services", "disk", *(["clock"] if CLOCKS.of(document) else []))
     yield tuple(Text(title, style="bold") for title in titles)
     for name, row in document["nodes"].items():
         label, style = NODE_LABELS[node_health(name, row, document)]
@@ -102,13 +111,13 @@ def node_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
             Text(label, style=style),
             UNKNOWN if UNKNOWN in states else f"{states.count('active')}/{len(states)}",
             "" if disk is None else f"{disk} %",
-            *([clock_offset(document["time"].get(name))] if document["time"] else []),
+            *([clock_offset(CLOCKS.of(document).get(name))] if CLOCKS.of(document) else []),
         )
 
 
-def clock_offset(row: Mapping[str, Any] | None) -> str:
+def clock_offset(row: ClockRow | None) -> str:
     """Return a node's clock offset as text."""
-    if not row or row["stratum"] is None:
+    if not row or row["offset_seconds"] is None:
         return UNKNOWN
     return f"{row['offset_seconds'] * 1000:+.2f} ms" if row["synchronised"] else "not synchronised"
 
@@ -124,12 +133,12 @@ def vip_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
 
 def backend_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
     """Yield a row for each backend, with its servers."""
-    for name, balancer in document["load_balancers"].items():
+    for name, balancer in BALANCERS.of(document).items():
         for key, backend in balancer["backends"].items():
             yield f"backend {name}/{key}", format_servers(backend, *unusable_reserves(document))
 
 
-def format_servers(backend: Mapping[str, Any], unavailable: Collection[str], silent: Collection[str]) -> Text:
+def format_servers(backend: BackendRow, unavailable: Collection[str], silent: Collection[str]) -> Text:
     """Return a backend's servers, grouped by state.
 
     If the backend sends all connections to one server, its other servers are shown as "in reserve".
@@ -168,7 +177,7 @@ def unusable_reserves(document: Document) -> tuple[set[str], set[str]]:
 
     Every working Galera node passes the check. Replicas never pass it, so they must be asked.
     """
-    databases = document["databases"].values()
+    databases = DATABASES.of(document).values()
     galera = {node for row in databases if row["mode"] == "galera" for node in row["nodes"]}
     stopped = {node for row in databases for node, state in row["nodes"].items() if state["state"] is None}
     silent = {node for node, row in document["nodes"].items() if not row["reachable"]}
@@ -178,7 +187,7 @@ def unusable_reserves(document: Document) -> tuple[set[str], set[str]]:
 
 def database_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
     """Yield the rows of each database: which failures it survives, its addresses, and its nodes."""
-    for name, row in document["databases"].items():
+    for name, row in DATABASES.of(document).items():
         style = "green" if row["may_fail"] and not row["fenced"] else "bold red"
         yield f"database {name}", Text(row["guarantee"], style=style)
         addresses = ", ".join(f"{kind} at {address}" for kind, address in row["addresses"].items())
@@ -203,10 +212,10 @@ def database_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
 def service_rows(document: Document) -> Iterator[tuple[Cell, ...]]:
     """Yield the additional rows that services provide through `Service.status`."""
     for part in (part for service in SERVICES for part in service.status):
-        yield from part.rows(document.get(part.part, {}))
+        yield from part.rows(part.of(document)) if part.part in document else ()
 
 
-def describe_database_node(row: Mapping[str, Any], name: str) -> str:
+def describe_database_node(row: DatabaseRow, name: str) -> str:
     """Return a database node's name and state as text."""
     parts = [name, state_text(row["nodes"][name]["state"], name, row.get("unknown", ()))]
     replica = row["replicas"].get(name) or {}
@@ -217,7 +226,7 @@ def describe_database_node(row: Mapping[str, Any], name: str) -> str:
     return " ".join(parts)
 
 
-def describe_standby_node(name: str, row: Mapping[str, Any], unknown: Collection[str] = ()) -> str:
+def describe_standby_node(name: str, row: StandbyRow, unknown: Collection[str] = ()) -> str:
     """Return a standby node's name and state as text. `unknown` has the nodes that could not be asked."""
     delay_note = f" (delayed by {format_delay(row['delay_seconds'])})" if row["delay_seconds"] else ""
     return f"{name} {state_text(row['state'], name, unknown)}{delay_note}"
@@ -229,7 +238,7 @@ def gather_health(workspace: Workspace) -> dict[str, Health]:
     return {name: node_health(name, row, document) for name, row in document["nodes"].items()}
 
 
-def node_health(name: str, row: Mapping[str, Any], document: Document) -> Health:
+def node_health(name: str, row: NodeRow, document: Document) -> Health:
     """Return the health of a node: "ok", "warn" or "bad".
 
     It is "bad" if the node is unreachable, and "warn" if the node has a problem or a load balancer sees it down.
@@ -245,9 +254,7 @@ def down_servers(document: Document) -> set[str]:
 
     Reserve servers do not count: if a backend uses one server at a time and one is up, the others are in reserve.
     """
-    backends = (
-        entry for balancer in document["load_balancers"].values() for entry in balancer["backends"].values()
-    )
+    backends = (entry for balancer in BALANCERS.of(document).values() for entry in balancer["backends"].values())
     return {
         server
         for backend in backends

@@ -3,8 +3,7 @@
 import json
 import time
 from collections import deque
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Callable, Iterator, Sequence
 
 import click
 from rich.console import Console, Group
@@ -14,11 +13,13 @@ from rich.text import Text
 from cluster_cli.base.run_results import result_tone
 from cluster_cli.commands.show.console import OutputConsole
 from cluster_cli.commands.show.status import summary, tables
+from cluster_cli.contract.document import Change, Document
 from cluster_cli.operations.status.changes import find_changes
 from cluster_cli.runs.history.timing import duration_text
+from cluster_cli.services.monitoring.last_runs import RunRow
+from cluster_cli.services.monitoring.service import LAST_RUNS
 
-Document = Mapping[str, Any]
-RecentChanges = deque[tuple[str, Mapping[str, str]]]  # (time, change), newest first
+RecentChanges = deque[tuple[str, Change]]  # (time, change), newest first
 MAX_CHANGES, MAX_RUNS = 8, 5
 TONE_STYLES = {"ok": "green", "warn": "yellow", "bad": "bold red"}
 STYLES = {"worse": "red", "better": "green", "moved": "cyan"}
@@ -86,11 +87,15 @@ def render_frame(document: Document, recent: RecentChanges, interval: float) -> 
     )
     footer = Text(f"refreshed every {interval:g} s; Ctrl-C to quit", style="dim")
     return Group(
-        *summary(document), footer, *changes_section, *tables(document), *run_lines(document["runs"][:MAX_RUNS])
+        *summary(document),
+        footer,
+        *changes_section,
+        *tables(document),
+        *run_lines(LAST_RUNS.of(document)[:MAX_RUNS]),
     )
 
 
-def run_lines(runs: Sequence[Mapping[str, Any]]) -> Iterator[Text]:
+def run_lines(runs: Sequence[RunRow]) -> Iterator[Text]:
     """Yield a line for each recent run of the `cluster` command, newest first."""
     if runs:
         yield Text("last runs", style="bold")
@@ -117,4 +122,4 @@ def log_lines(document: Document) -> Iterator[str]:
 
 def time_of_day(document: Document) -> str:
     """Return the time of day (UTC) at which the status was gathered."""
-    return str(document["at"][11:19])
+    return document["at"][11:19]

@@ -10,6 +10,7 @@ from cluster_cli.operations.status.changes import NUMBER
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
 from cluster_cli.runs.verify import verify
+from cluster_cli.services.database.status import STATUS as DATABASES
 
 REASON = re.compile(r"(?<= does not answer) \(.*")  # the error of SSH varies between attempts
 
@@ -57,7 +58,7 @@ def record_baseline(run: Run) -> Baseline:
     document = gather(run.workspace.topology, run.workspace.inventory)
     if document["healthy"]:
         return HEALTHY
-    rows = (row for database in document["databases"].values() for row in database["nodes"].items())
+    rows = (row for database in DATABASES.of(document).values() for row in database["nodes"].items())
     silent = frozenset(node for node, row in rows if row["state"] is None)
     return Baseline(tuple(document["problems"]), failing_checks(run), silent)
 

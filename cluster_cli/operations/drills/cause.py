@@ -6,8 +6,9 @@ from dataclasses import dataclass, replace
 from random import Random
 
 from cluster_cli.base.events import Step
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.members import Document, Members
+from cluster_cli.contract.members import Members
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills import lost_primary
 from cluster_cli.operations.drills.breakage import ActiveFaults

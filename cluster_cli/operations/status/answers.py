@@ -1,11 +1,10 @@
 """Parse the nodes' output of the general status queries."""
 
-from typing import Any
-
 from cluster_cli.base.outcome import Outcome
+from cluster_cli.contract.document import SystemRow
 
 
-def parse_system(outcome: Outcome) -> dict[str, Any]:
+def parse_system(outcome: Outcome) -> SystemRow:
     """Return the load, the uptime in seconds, the root disk's usage, and whether updates need a reboot.
 
     `outcome` is the result of the command `SYSTEM_QUERY` in questions.py.

@@ -1,38 +1,35 @@
 """Find the differences between two status documents."""
 
 import re
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
+from cluster_cli.contract.document import Change, Document
 from cluster_cli.contract.unknown import UNKNOWN
+from cluster_cli.services.database.status import STATUS as DATABASES
+from cluster_cli.services.monitoring.service import ALERTS
 from cluster_cli.topology.monitoring import CRITICAL
 
-Document = Mapping[str, Any]
-Change = dict[str, str]
 # Matches a number that stands alone, but not the digits in a name or an address.
 NUMBER = re.compile(r"(?<![\w.])[+-]?\d+(?:\.\d+)?(?![\w.])")
 
 
 def find_changes(before: Document, after: Document) -> list[Change]:
-    """Return what changed between two status documents of a cluster.
-
-    Each change has the keys `kind` ("worse", "better" or "moved") and `what` (a short description).
-    """
+    """Return what changed between two status documents of a cluster."""
     return [*problem_changes(before, after), *find_moves(before, after)]
 
 
 def problem_changes(before: Document, after: Document) -> Iterator[Change]:
     """Yield problems and warnings that started or ended. Texts that differ only in numbers count as equal."""
     old, new = problems_by_text(before), problems_by_text(after)
-    yield from ({"kind": "worse", "what": text} for key, text in new.items() if key not in old)
-    yield from ({"kind": "better", "what": f"resolved: {text}"} for key, text in old.items() if key not in new)
+    yield from (Change(kind="worse", what=text) for key, text in new.items() if key not in old)
+    yield from (Change(kind="better", what=f"resolved: {text}") for key, text in old.items() if key not in new)
 
 
 def problems_by_text(document: Document) -> dict[str, str]:
     """Return the text of every problem and warning, keyed by the same text with all numbers masked."""
     warnings = (
         f"alert {row['name']}: {row['summary']}"
-        for row in document["alerts"]
+        for row in ALERTS.of(document)
         if row["state"] == "firing" and row["severity"] != CRITICAL
     )
     return {NUMBER.sub("#", text): text for text in (*document["problems"], *warnings)}
@@ -56,6 +53,9 @@ def holders_and_guarantees(document: Document) -> Iterator[tuple[str, str]]:
             f"virtual IP {address}",
             " and ".join(row["holders"]) or (UNKNOWN if row.get("unknown") else "no node"),
         )
-    for name, row in document["databases"].items():
-        yield f"primary of database {name}", row["primary"] or (UNKNOWN if row.get("unknown") else "no node")
-        yield f"database {name}", row["guarantee"]
+    for name, database in DATABASES.of(document).items():
+        yield (
+            f"primary of database {name}",
+            database["primary"] or (UNKNOWN if database.get("unknown") else "no node"),
+        )
+        yield f"database {name}", database["guarantee"]

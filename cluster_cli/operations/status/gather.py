@@ -2,9 +2,10 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC, datetime
-from typing import Any
+from typing import cast
 
 from cluster_cli.base.outcome import Outcome
+from cluster_cli.contract.document import Document, NodeRow
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.limits import DISK_FULL_PERCENT
 from cluster_cli.contract.service import Service
@@ -33,11 +34,11 @@ HOST_KEY_ERROR = "Host key verification failed"  # OpenSSH's message
 OutcomesByNode = Mapping[str, Mapping[str, Outcome]]
 
 
-def gather(topology: Topology, inventory: Inventory) -> dict[str, Any]:
+def gather(topology: Topology, inventory: Inventory) -> Document:
     """Return the status document (docs/reference/status.md). An unreachable node does not raise an error."""
     outcomes = run_queries((host, node_queries(topology, host)) for host in inventory.hosts)
     document = build_document(topology, inventory, outcomes)
-    if split_parts := [part for part in STATUS_PARTS if part.shows_split_brain(document[part.part])]:
+    if split_parts := [part for part in STATUS_PARTS if part.shows_split_brain(part.of(document))]:
         hosts = [host for host in inventory.hosts if document["nodes"][host.name]["reachable"]]
         for name, row in run_queries((host, part_queries(split_parts, topology, host)) for host in hosts).items():
             outcomes[name] |= {query: outcome for query, outcome in row.items() if outcome.rc == 0}
@@ -50,20 +51,21 @@ def run_queries(queries: Iterable[tuple[Host, Mapping[str, str]]]) -> dict[str, 
     return collect_all(queries, timeout=NODE_TIMEOUT_SECONDS, connect_seconds=CONNECT_SECONDS)
 
 
-def build_document(topology: Topology, inventory: Inventory, outcomes: OutcomesByNode) -> dict[str, Any]:
+def build_document(topology: Topology, inventory: Inventory, outcomes: OutcomesByNode) -> Document:
     """Build the status document from the results of the queries."""
     node_answers = QueryResults(topology, inventory.hosts, outcomes, datetime.now(UTC))
-    document: dict[str, Any] = {
+    entries = {
         "schema_version": SCHEMA_VERSION,
         "cluster": topology.name,
         "at": node_answers.queried_at.isoformat(timespec="seconds"),
         "at_work": active_run(outcome.stdout for outcome in node_answers.for_query("at_work").values()),
         "nodes": {
-            host.name: {**node_entry(host, outcomes[host.name]), "drained": topology.nodes[host.name].drained}
+            host.name: node_entry(host, outcomes[host.name], drained=topology.nodes[host.name].drained)
             for host in inventory.hosts
         },
         **{item.part: item.describe(node_answers) for item in STATUS_PARTS},
     }
+    document = cast("Document", entries)
     all_problems = list(find_problems(topology, document))
     document["problems"] = [item.text for item in all_problems]
     document["next"] = [item.command for item in all_problems]
@@ -71,7 +73,7 @@ def build_document(topology: Topology, inventory: Inventory, outcomes: OutcomesB
     return document
 
 
-def node_entry(host: Host, outcomes: Mapping[str, Outcome]) -> dict[str, Any]:
+def node_entry(host: Host, outcomes: Mapping[str, Outcome], *, drained: bool) -> NodeRow:
     """Return a node's entry in the status document."""
     reachable = outcomes["system"].rc == 0
     unanswered = [query for query, outcome in outcomes.items() if reachable and outcome.rc == TIMEOUT_CODE]
@@ -88,10 +90,11 @@ def node_entry(host: Host, outcomes: Mapping[str, Outcome]) -> dict[str, Any]:
         "unanswered": unanswered,
         "failed_units": outcomes["failed"].stdout.split() if reachable else [],
         **answers.parse_system(outcomes["system"]),
+        "drained": drained,
     }
 
 
-def find_problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
+def find_problems(topology: Topology, document: Document) -> Iterator[StatusProblem]:
     """Yield every problem: those of the nodes first, then those that the services declare."""
     for name, row in document["nodes"].items():
         if row["reachable"]:
@@ -105,18 +108,20 @@ def find_problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[S
     yield from member_problems(topology, as_applied(document), SERVICES)
 
 
-def as_applied(document: Mapping[str, Any]) -> dict[str, Any]:
+def as_applied(document: Document) -> Document:
     """Return the document without the units that no run has set up yet."""
-    nodes = {name: {**row, "units": applied_units(row)} for name, row in document["nodes"].items()}
+    nodes: dict[str, NodeRow] = {
+        name: {**row, "units": applied_units(row)} for name, row in document["nodes"].items()
+    }
     return {**document, "nodes": nodes}
 
 
-def applied_units(row: Mapping[str, Any]) -> dict[str, str]:
+def applied_units(row: NodeRow) -> dict[str, str]:
     """Return the state of each unit that a run has set up on a node."""
     return {unit: state for unit, state in row["units"].items() if unit not in row.get("pending_units", ())}
 
 
-def pending_note(document: Mapping[str, Any]) -> str:
+def pending_note(document: Document) -> str:
     """Return a sentence about the units that the next `cluster up` sets up; empty if there are none."""
     pending = {name: row["pending_units"] for name, row in document["nodes"].items() if row.get("pending_units")}
     units = dict.fromkeys(unit for names in pending.values() for unit in names)
@@ -124,7 +129,7 @@ def pending_note(document: Mapping[str, Any]) -> str:
 
 
 def member_problems(
-    topology: Topology, document: Mapping[str, Any], services: Iterable[Service]
+    topology: Topology, document: Document, services: Iterable[Service]
 ) -> Iterator[StatusProblem]:
     """Yield a problem for each service with too few healthy nodes.
 
@@ -134,7 +139,9 @@ def member_problems(
     for service in services:
         for group in service.members(topology) if not service.status else ():
             healthy = len(group.healthy_nodes(document))
-            silent = [node for node in group.nodes if is_silent(document["nodes"].get(node, {}))]
+            silent = [
+                node for node in group.nodes if node in document["nodes"] and is_silent(document["nodes"][node])
+            ]
             if healthy < group.needed <= healthy + len(silent):
                 yield unknown_problem(f"{group.title}: unknown whether enough nodes are healthy", silent)
             elif healthy < group.needed:
@@ -142,9 +149,9 @@ def member_problems(
                 yield StatusProblem(text)
 
 
-def is_silent(row: Mapping[str, Any]) -> bool:
+def is_silent(row: NodeRow) -> bool:
     """Return whether the state of a node's units is unknown."""
-    return not row.get("reachable", True) or "units" in row.get("unanswered", ())
+    return not row["reachable"] or "units" in row.get("unanswered", ())
 
 
 def command_for_unreachable(topology: Topology, name: str, reason: str) -> str:
@@ -158,7 +165,7 @@ def command_for_unreachable(topology: Topology, name: str, reason: str) -> str:
     return "cluster up" if topology.traits.creates_nodes else f"cluster ssh {name}"
 
 
-def node_problems(name: str, row: Mapping[str, Any]) -> Iterator[StatusProblem]:
+def node_problems(name: str, row: NodeRow) -> Iterator[StatusProblem]:
     """Yield the problems of a reachable node: late answers, units that are not active, and a full disk."""
     if queries := row["unanswered"]:
         text = (

@@ -1,6 +1,7 @@
 """Build the shell commands that query each node's status."""
 
 from collections.abc import Iterable, Sequence
+from typing import Any
 
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.status import Status
@@ -40,7 +41,7 @@ def node_queries(topology: Topology, host: Host) -> dict[str, str]:
     return commands | part_queries((part for service in SERVICES for part in service.status), topology, host)
 
 
-def part_queries(parts: Iterable[Status], topology: Topology, host: Host) -> dict[str, str]:
+def part_queries(parts: Iterable[Status[Any]], topology: Topology, host: Host) -> dict[str, str]:
     """Return the commands that these parts of the status document need from one node, by query name."""
     return {name: command for part in parts for name, command in part.queries(topology, host).items()}
 

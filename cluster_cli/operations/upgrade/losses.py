@@ -5,9 +5,10 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.render.cluster import cluster_of
+from cluster_cli.services.backup.status import BackupRow, Kind
 from cluster_cli.topology.model import Topology
 
-BACKUP_KINDS = ("copies", "files", "own")  # the kinds of backup jobs that store a backup
+BACKUP_KINDS: tuple[Kind, ...] = ("copies", "files", "own")  # the kinds of backup jobs that store a backup
 
 
 def data_only_on_node(topology: Topology, node: str) -> Iterator[str]:
@@ -30,12 +31,12 @@ def backups_only_on(document: Mapping[str, Any], *nodes: str) -> list[str]:
     ]
 
 
-def has_backup(runs: Mapping[str, Any]) -> bool:
+def has_backup(runs: BackupRow) -> bool:
     """Return whether a node ever stored a backup. `runs` has the node's last backup runs, by kind."""
     return any(kind in runs and runs[kind]["at"] for kind in BACKUP_KINDS)
 
 
-def is_tested(runs: Mapping[str, Any]) -> bool:
+def is_tested(runs: BackupRow) -> bool:
     """Return whether a node has a backup that passed a restore test ("proof" in the status document).
 
     Backups of plain files have no restore test, so they always count as tested.

@@ -1,13 +1,13 @@
 """Decide in which order nodes are changed, and describe the effects on clients. This module does no I/O."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator, Sequence
 
+from cluster_cli.contract.document import Document
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.model import Topology
 
 
-def order_nodes(topology: Topology, document: Mapping[str, Any], nodes: Sequence[str]) -> list[str]:
+def order_nodes(topology: Topology, document: Document, nodes: Sequence[str]) -> list[str]:
     """Return the nodes in the order in which they are changed.
 
     Nodes without data come first. The nodes of services with data follow, one service after the other. Load
@@ -28,7 +28,7 @@ def order_nodes(topology: Topology, document: Mapping[str, Any], nodes: Sequence
     return sorted(nodes, key=sort_key)
 
 
-def client_effects(topology: Topology, document: Mapping[str, Any], node: str) -> Iterator[str]:
+def client_effects(topology: Topology, document: Document, node: str) -> Iterator[str]:
     """Yield what clients notice while a node is changed. Yield nothing if other nodes take over seamlessly."""
     members = [group for group in cluster_of(topology).members() if node in group.nodes]
     single_node_services = list(

@@ -3,11 +3,13 @@
 This module does no I/O.
 """
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any
 
+from cluster_cli.contract.document import Document
 from cluster_cli.render.cluster import cluster_of
+from cluster_cli.services.backup.status import STATUS as BACKUPS
+from cluster_cli.services.caches.status import STATUS as CACHES
 from cluster_cli.topology.model import Topology
 
 RELEASE_NAMES = {"bookworm": "Debian 12", "trixie": "Debian 13", "sid": "Debian unstable"}
@@ -31,13 +33,13 @@ def version_changes(old: str, new: str, roles: Sequence[str]) -> Iterator[str]:
         yield from dict.fromkeys(f"{name} {before} -> {after}" for name, before, after in software)
 
 
-def describe_data_at_risk(topology: Topology, document: Mapping[str, Any], node: str) -> str:
+def describe_data_at_risk(topology: Topology, document: Document, node: str) -> str:
     """Describe the data that would be lost if a lab node were re-created. Return "" if nothing would be lost.
 
     A node's backups always count as lost, even if there is a second backup node. The upgrade would re-create that
     second node too, before the first node has made new backups.
     """
-    if any(node in runs for runs in document["backups"].values()):
+    if any(node in runs for runs in BACKUPS.of(document).values()):
         return "its backups"
     groups = (group for group in cluster_of(topology).members() if group.has_replicas and group.nodes == (node,))
     return next((f"the data of {group.title}" for group in groups), "")
@@ -67,7 +69,7 @@ class PointOfNoReturn:
     is_last: bool  # whether the first of them is the service's last node with the old release
 
 
-def data_formats(topology: Topology, document: Mapping[str, Any]) -> Iterator[DataFormat]:
+def data_formats(topology: Topology, document: Document) -> Iterator[DataFormat]:
     """Yield the services that cannot go back.
 
     Redis 7.0 cannot read the snapshots of Redis 8. etcd raises the version of a cluster when its last member is
@@ -78,14 +80,14 @@ def data_formats(topology: Topology, document: Mapping[str, Any]) -> Iterator[Da
             yield DataFormat(f"database {name}", "MariaDB", database.nodes)
     for name, cache in topology.caches.items():
         if cache.engine == "redis":
-            yield DataFormat(f"cache {name}", "Redis", cache.nodes, document["caches"][name]["primary"])
+            yield DataFormat(f"cache {name}", "Redis", cache.nodes, CACHES.of(document)[name]["primary"])
     for name, service in topology.coordination.items():
         if service.engine == "etcd":
             yield DataFormat(f"coordination service {name}", "etcd", service.nodes)
 
 
 def points_of_no_return(
-    topology: Topology, document: Mapping[str, Any], order: Sequence[str], old_nodes: Collection[str]
+    topology: Topology, document: Document, order: Sequence[str], old_nodes: Collection[str]
 ) -> Iterator[PointOfNoReturn]:
     """Yield the point of no return of each service that has one in this upgrade.
 
@@ -124,9 +126,7 @@ def describe_point_of_no_return(topology: Topology, points: Sequence[PointOfNoRe
     return text.removesuffix(".")
 
 
-def downgrade_obstacle(
-    topology: Topology, document: Mapping[str, Any], node: str, newer_nodes: Collection[str]
-) -> str:
+def downgrade_obstacle(topology: Topology, document: Document, node: str, newer_nodes: Collection[str]) -> str:
     """Return why a node could not get its data if it had an older release than `newer_nodes`; else ""."""
     for service in data_formats(topology, document):
         sources = ({service.primary} - {node, None}) or {*service.nodes} - {node}

@@ -1,9 +1,9 @@
 """Decide whether a node can be stopped now, and whether it is healthy afterwards. This module does no I/O."""
 
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.members import Members, is_node_healthy, majority
 from cluster_cli.operations.upgrade.losses import refuse_only_backups
 from cluster_cli.render.cluster import cluster_of
@@ -12,7 +12,7 @@ from cluster_cli.topology.model import Topology
 STATUS_HINT = "see: cluster status"
 
 
-def refuse_needed_node(topology: Topology, document: Mapping[str, Any], node: str, *, replacing: bool) -> None:
+def refuse_needed_node(topology: Topology, document: Document, node: str, *, replacing: bool) -> None:
     """Raise ClusterError if a service or its data would be lost without the node.
 
     `replacing` means that the node's data will be deleted too. If `replacing` is false, a service that runs only
@@ -34,7 +34,7 @@ def add_node_hint(topology: Topology, node: str) -> str:
     return f"add another node first: cluster node add NAME --like {node}{address}"
 
 
-def reason_needed(group: Members, document: Mapping[str, Any], node: str, *, replacing: bool) -> str:
+def reason_needed(group: Members, document: Document, node: str, *, replacing: bool) -> str:
     """Return why a service needs the node now; empty if it does not."""
     if not group.needed:
         return ""
@@ -53,7 +53,7 @@ def reason_needed(group: Members, document: Mapping[str, Any], node: str, *, rep
     return ""
 
 
-def unhealthy_reasons(topology: Topology, document: Mapping[str, Any], node: str) -> Iterator[str]:
+def unhealthy_reasons(topology: Topology, document: Document, node: str) -> Iterator[str]:
     """Yield the reasons why a changed node is not healthy yet. Yield nothing if all its services are healthy."""
     if not is_node_healthy(document, node):
         row = document["nodes"][node]
@@ -68,7 +68,7 @@ def unhealthy_reasons(topology: Topology, document: Mapping[str, Any], node: str
                 yield f"the replicas of {group.title} are not yet in sync"
 
 
-def catching_up_units(topology: Topology, document: Mapping[str, Any], node: str) -> list[str]:
+def catching_up_units(topology: Topology, document: Document, node: str) -> list[str]:
     """Return the units on a node that may be loading or receiving the data of a service that is not ready."""
     groups = (group for group in cluster_of(topology).members() if node in group.nodes and group.copying_units)
     behind = (group for group in groups if not group.is_healthy(document, node) or group.backlog(document))

@@ -1,9 +1,8 @@
 """Switch over to another primary before a node that accepts writes is stopped."""
 
-from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
 
+from cluster_cli.contract.document import Document
 from cluster_cli.control.database.operation import Request, progress_reporter, resolve_target, role_applier
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.runs.run import Run
@@ -12,13 +11,13 @@ from cluster_cli.topology.model import Topology
 SWITCHOVER = "switchover"
 
 
-def services_to_switch_over(topology: Topology, document: Mapping[str, Any], node: str) -> list[str]:
+def services_to_switch_over(topology: Topology, document: Document, node: str) -> list[str]:
     """Return the databases and caches that have several nodes and whose primary is this node."""
     groups = (group for group in cluster_of(topology).members() if len(group.nodes) > 1)
     return [group.name for group in groups if group.primary(document) == node]
 
 
-def switch_over_primaries(run: Run, stage: str, document: Mapping[str, Any], node: str) -> None:
+def switch_over_primaries(run: Run, stage: str, document: Document, node: str) -> None:
     """Switch over each database and cache whose primary is this node. Single-node services are skipped.
 
     Raises ClusterError if no other node can become the primary now.

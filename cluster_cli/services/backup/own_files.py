@@ -5,7 +5,6 @@ nodes can keep one too.
 """
 
 from collections.abc import Iterator, Mapping
-from typing import Any
 
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.status import QueryResults, Status
@@ -43,7 +42,7 @@ def queries(topology: Topology, host: Host) -> dict[str, str]:
     return {"own_files": QUERY} if host.name in extra_copy_nodes(topology) else {}
 
 
-def describe_copies(answers: QueryResults) -> dict[str, Any]:
+def describe_copies(answers: QueryResults) -> dict[str, str | None]:
     """Return the ID of the newest copy on each node, or None if the node has no copy or does not respond."""
     outcomes = answers.for_query("own_files")
     names = {

@@ -3,9 +3,11 @@
 from collections.abc import Iterator
 from functools import partial
 
-from cluster_cli.contract.members import Document, Members, majority
+from cluster_cli.contract.document import Document
+from cluster_cli.contract.members import Members, majority
 from cluster_cli.services.caches import memcached
 from cluster_cli.services.caches.problems import PRIMARY, REPLICA
+from cluster_cli.services.caches.status import STATUS
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.model import Topology
 
@@ -44,4 +46,4 @@ def redis_members(topology: Topology) -> Iterator[Members]:
 
 def holds_data(name: str, document: Document, node: str) -> bool:
     """Return whether a node's server is the primary or a connected replica."""
-    return document["caches"][name]["nodes"][node]["state"] in (PRIMARY, REPLICA)
+    return STATUS.of(document)[name]["nodes"][node]["state"] in (PRIMARY, REPLICA)

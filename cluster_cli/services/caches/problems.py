@@ -1,27 +1,56 @@
 """Find the problems of caches in the status document."""
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import TypedDict
 
 from cluster_cli.contract.members import majority
-from cluster_cli.contract.status import StatusProblem, node_reachability
+from cluster_cli.contract.status import StatusProblem
 from cluster_cli.contract.unknown import balancer_evidence, unknown_problem
 
 PRIMARY, REPLICA, DISCONNECTED = "primary", "replica", "disconnected"  # the states of a server
-Row = Mapping[str, Any]
 
 
-def problems(document: Row) -> Iterator[StatusProblem]:
+class ServerRow(TypedDict):
+    """The state of a cache's server. If the server does not answer, its fields are None."""
+
+    state: str | None
+    memory_percent: int | None
+    offset: int | None
+    silent_seconds: int | None
+    promotable: bool | None
+    copying: str | None
+    refuses_writes: str | None
+    kept_data: list[str]
+
+
+class CacheRow(TypedDict):
+    """A cache's entry in the status document."""
+
+    engine: str
+    through: str | None
+    addresses: dict[str, str]
+    sentinels: list[str]
+    majority: bool
+    primary: str | None
+    elected: str | None
+    nodes: dict[str, ServerRow]
+    unknown: list[str]
+    seen_up: list[str] | None
+    voters: list[str]
+    sites: dict[str, list[str]]
+
+
+def problems(caches: Mapping[str, CacheRow], reachable: Mapping[str, bool]) -> Iterator[StatusProblem]:
     """Yield the problems of all caches. Unreachable nodes are reported elsewhere."""
-    for name, row in document["caches"].items():
-        is_reachable = node_reachability(document) | dict.fromkeys(row["unknown"], False)
+    for name, row in caches.items():
+        is_reachable = {**reachable, **dict.fromkeys(row["unknown"], False)}
         yield from write_problems(name, row, is_reachable)
         yield from failover_problems(name, row, is_reachable)
         for node in filter(is_reachable.get, row["nodes"]):
             yield from server_problems(name, row, node)
 
 
-def write_problems(name: str, row: Row, is_reachable: Mapping[str, bool]) -> Iterator[StatusProblem]:
+def write_problems(name: str, row: CacheRow, is_reachable: Mapping[str, bool]) -> Iterator[StatusProblem]:
     """Report a cache that does not accept writes, or for which that is unknown."""
     if primary := row["primary"]:
         if reason := row["nodes"][primary]["refuses_writes"]:
@@ -34,7 +63,7 @@ def write_problems(name: str, row: Row, is_reachable: Mapping[str, bool]) -> Ite
         yield no_primary_problem(name, row, is_reachable)
 
 
-def no_primary_problem(name: str, row: Row, is_reachable: Mapping[str, bool]) -> StatusProblem:
+def no_primary_problem(name: str, row: CacheRow, is_reachable: Mapping[str, bool]) -> StatusProblem:
     """Return the problem of a cache of which no node is known to be the primary."""
     command, states = command_without_primary(row, is_reachable), [node["state"] for node in row["nodes"].values()]
     # A server that answers as the primary is not confirmed if the Sentinels cannot be asked.
@@ -48,7 +77,7 @@ def no_primary_problem(name: str, row: Row, is_reachable: Mapping[str, bool]) ->
     return unknown_problem(question, silent, evidence=evidence, if_down=command if may_be_down else "")
 
 
-def command_without_primary(row: Row, is_reachable: Mapping[str, bool]) -> str:
+def command_without_primary(row: CacheRow, is_reachable: Mapping[str, bool]) -> str:
     """Return the command to suggest if a cache has no primary.
 
     If only one of the cache's two sites is reachable, the suggestion is to promote that site.
@@ -57,7 +86,7 @@ def command_without_primary(row: Row, is_reachable: Mapping[str, bool]) -> str:
     return f"cluster site promote {sites[0]} --dry-run" if len(sites) == 1 else "cluster up"
 
 
-def failover_problems(name: str, row: Row, is_reachable: Mapping[str, bool]) -> Iterator[StatusProblem]:
+def failover_problems(name: str, row: CacheRow, is_reachable: Mapping[str, bool]) -> Iterator[StatusProblem]:
     """Report a cache whose primary the Sentinels could not replace."""
     silent = [node for node in row["voters"] if not is_reachable.get(node)]
     if not row["majority"] and len(silent) >= majority(row["voters"]):
@@ -73,7 +102,7 @@ def failover_problems(name: str, row: Row, is_reachable: Mapping[str, bool]) -> 
         yield StatusProblem(text, f"cluster logs -n {barred[0]} -s cluster-cache -s cluster-cache-replica")
 
 
-def server_problems(name: str, row: Row, node: str) -> Iterator[StatusProblem]:
+def server_problems(name: str, row: CacheRow, node: str) -> Iterator[StatusProblem]:
     """Report a server that is neither the primary nor a connected replica."""
     server, logs = row["nodes"][node], f"cluster logs -n {node} -s"
     if server["state"] is None:

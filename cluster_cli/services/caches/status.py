@@ -4,10 +4,11 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from cluster_cli.contract.document import node_reachability
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.status import QueryResults, Status
 from cluster_cli.contract.unknown import servers_seen_up, state_text, unknown_nodes
-from cluster_cli.services.caches.problems import DISCONNECTED, PRIMARY, REPLICA, problems
+from cluster_cli.services.caches.problems import DISCONNECTED, PRIMARY, REPLICA, CacheRow, ServerRow, problems
 from cluster_cli.services.caches.sites import nodes_by_site
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.addresses import address_texts
@@ -26,7 +27,7 @@ def describe_cache(
     replies: Mapping[str, Mapping[str, Any]],
     unknown: Sequence[str] = (),
     seen_up: list[str] | None = None,
-) -> dict[str, Any]:
+) -> CacheRow:
     """Return the state of a cache.
 
     Args:
@@ -56,19 +57,19 @@ def describe_cache(
     }
 
 
-def describe_server(row: Mapping[str, Any] | None) -> dict[str, Any]:
+def describe_server(row: Mapping[str, Any] | None) -> ServerRow:
     """Return the state of a server, and how much of its memory is used."""
     if row is None:
-        unknown = (
-            "state",
-            "memory_percent",
-            "offset",
-            "silent_seconds",
-            "promotable",
-            "copying",
-            "refuses_writes",
-        )
-        return {**dict.fromkeys(unknown), "kept_data": []}
+        return {
+            "state": None,
+            "memory_percent": None,
+            "offset": None,
+            "silent_seconds": None,
+            "promotable": None,
+            "copying": None,
+            "refuses_writes": None,
+            "kept_data": [],
+        }
     state = PRIMARY if row["primary"] else REPLICA if row["linked"] else DISCONNECTED
     return {
         "state": state,
@@ -90,7 +91,7 @@ def client_addresses(topology: Topology, cache: Cache) -> dict[str, str]:
     return {"write": f"{balancer.virtual_ips[0].address}:{cache.service_port}"}
 
 
-def rows(caches: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def rows(caches: Mapping[str, CacheRow]) -> Iterator[tuple[str, str]]:
     """Yield the nodes and addresses of each cache for `cluster status`."""
     for name, row in caches.items():
         states = {node: state_text(server["state"], node, row["unknown"]) for node, server in row["nodes"].items()}
@@ -101,7 +102,7 @@ def rows(caches: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
             yield "  earlier data", ", ".join(kept)
 
 
-def describe_caches(answers: QueryResults) -> dict[str, Any]:
+def describe_caches(answers: QueryResults) -> dict[str, CacheRow]:
     """Return the state of each cache."""
     outcomes = answers.for_query("cache")
     replies: dict[str, Any] = {node: outcome.json({}) for node, outcome in outcomes.items()}
@@ -122,4 +123,10 @@ def queries(_: Topology, host: Host) -> dict[str, str]:
     return {"cache": QUERY} if "redis" in host.groups else {}
 
 
-STATUS = Status("caches", queries, describe_caches, lambda _, document: problems(document), rows)
+STATUS: Status[dict[str, CacheRow]] = Status(
+    "caches",
+    queries,
+    describe_caches,
+    lambda _, document: problems(STATUS.of(document), node_reachability(document)),
+    rows,
+)

@@ -2,10 +2,11 @@
 
 from collections.abc import Iterator, Mapping
 from datetime import datetime
-from typing import Any
+from typing import TypedDict
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.outcome import Outcome
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.limits import WARN_DAYS, WARN_LIFETIME_DIVISOR
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
@@ -14,7 +15,24 @@ from cluster_cli.topology.model import Topology
 
 QUERY = "cd /etc/cluster/certificates 2>/dev/null && for n in */; do echo == ${n%/}; cat $n/cert.pem; done; true"
 NOT_ASKED = "unknown, because the node could not be asked"
-Rows = dict[str, dict[str, Any]]
+
+
+class CertificateRow(TypedDict, total=False):
+    """A certificate on a node. A missing certificate has only `expires`, `days_left` and `warning`."""
+
+    names: list[str]
+    addresses: list[str]
+    usage: str
+    issuer: str
+    serial: str
+    fingerprint: str
+    begins: str
+    expires: str | None
+    days_left: float | None
+    warning: str
+
+
+Rows = dict[str, CertificateRow]
 
 
 def parse_output(text: str) -> dict[str, str]:
@@ -31,7 +49,7 @@ def certificate_rows(host: Host, chains: Mapping[str, str], now: datetime) -> Ro
     }
 
 
-def certificate_row(node: str, name: str, chain: str, now: datetime) -> dict[str, Any]:
+def certificate_row(node: str, name: str, chain: str, now: datetime) -> CertificateRow:
     """Return the content of a certificate, with a warning if it is missing or expires soon."""
     from cluster_cli.base.certificates import describe, fingerprint, read_chain
 
@@ -76,7 +94,7 @@ def fix_command(node: str, name: str, days_left: float | None) -> str:
     return f"cluster up --node {node}" if days_left is None else f"cluster certs renew {name} --node {node}"
 
 
-def describe_certificates(answers: QueryResults) -> dict[str, Any]:
+def describe_certificates(answers: QueryResults) -> dict[str, Rows]:
     """Return the certificates of each node that needs any."""
     outcomes = answers.for_query("certificates")
     rows = {
@@ -93,16 +111,16 @@ def certificates_of(outcome: Outcome) -> dict[str, str]:
     return parse_output(outcome.stdout) if outcome.rc == 0 else {}
 
 
-def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
+def problems(_: Topology, document: Document) -> Iterator[StatusProblem]:
     """Yield a problem for each certificate that is missing or expires soon. Unreachable nodes are skipped."""
-    for name, rows in document["certificates"].items():
+    for name, rows in STATUS.of(document).items():
         for certificate, row in rows.items():
             if row["warning"] not in ("", NOT_ASKED) and document["nodes"][name]["reachable"]:
                 text = f"{name}: certificate {certificate}: {row['warning']}"
                 yield StatusProblem(text, fix_command(name, certificate, row["days_left"]))
 
 
-STATUS = Status(
+STATUS: Status[dict[str, Rows]] = Status(
     "certificates",
     lambda _, host: {"certificates": QUERY} if "certificates" in host.groups else {},
     describe_certificates,

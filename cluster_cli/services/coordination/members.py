@@ -3,9 +3,10 @@
 from collections.abc import Iterator
 from functools import partial
 
-from cluster_cli.contract.members import Document, Members, fixed_size_hint, majority
+from cluster_cli.contract.document import Document
+from cluster_cli.contract.members import Members, fixed_size_hint, majority
 from cluster_cli.services.coordination.engines import ENGINES
-from cluster_cli.services.coordination.status import VOTING_STATES
+from cluster_cli.services.coordination.status import STATUS, VOTING_STATES
 from cluster_cli.topology.model import Topology
 
 
@@ -26,4 +27,4 @@ def members(topology: Topology) -> Iterator[Members]:
 
 def is_voting(name: str, document: Document, node: str) -> bool:
     """Return whether a node votes, which it does as the leader or as a follower."""
-    return document["coordination"][name]["nodes"][node]["state"] in VOTING_STATES
+    return STATUS.of(document)[name]["nodes"][node]["state"] in VOTING_STATES

@@ -1,10 +1,11 @@
 """Compute the state of coordination services from their nodes' replies. This module does no I/O."""
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, TypedDict
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.outcome import Outcome
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.members import majority
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
@@ -17,7 +18,27 @@ QUERY = "python3 -IB /usr/local/lib/cluster/{engine} status"
 VOTING_STATES = ("leader", "follower")
 
 
-def describe_services(answers: QueryResults) -> dict[str, Any]:
+class MemberRow(TypedDict):
+    """The reply of a node. If the node did not reply, `state` is None."""
+
+    state: str | None
+    megabytes: float | None
+    full: bool
+
+
+class ServiceRow(TypedDict):
+    """A coordination service's entry in the status document."""
+
+    engine: str
+    leader: str | None
+    majority: bool
+    full: bool
+    may_fail: int
+    nodes: dict[str, MemberRow]
+    unknown: list[str]
+
+
+def describe_services(answers: QueryResults) -> dict[str, ServiceRow]:
     """Return the state of each service."""
     return {
         name: describe_service(service, answers.for_query(f"coordination_{service.engine}"))
@@ -25,7 +46,7 @@ def describe_services(answers: QueryResults) -> dict[str, Any]:
     }
 
 
-def describe_service(service: Coordination, outcomes: Mapping[str, Outcome]) -> dict[str, Any]:
+def describe_service(service: Coordination, outcomes: Mapping[str, Outcome]) -> ServiceRow:
     """Return the state of a service. `outcomes` has the outcome of QUERY on each node."""
     nodes = {node: parse_reply(outcomes.get(node)) for node in service.nodes}
     voting = [node for node, row in nodes.items() if row["state"] in VOTING_STATES]
@@ -41,21 +62,21 @@ def describe_service(service: Coordination, outcomes: Mapping[str, Outcome]) -> 
     }
 
 
-def is_undetermined(row: Mapping[str, Any]) -> bool:
+def is_undetermined(row: ServiceRow) -> bool:
     """Return whether a service's majority depends on nodes that could not be asked."""
     voting = sum(member["state"] in VOTING_STATES for member in row["nodes"].values())
     return not row["majority"] and voting + len(row["unknown"]) >= majority(row["nodes"])
 
 
-def parse_reply(outcome: Outcome | None) -> dict[str, Any]:
-    """Return the parsed reply of a node. If the node did not reply, `state` is None."""
+def parse_reply(outcome: Outcome | None) -> MemberRow:
+    """Return the parsed reply of a node."""
     reply: dict[str, Any] = outcome.json({}) if outcome else {}
     return {"state": reply.get("state"), "megabytes": reply.get("megabytes"), "full": reply.get("full", False)}
 
 
-def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
+def problems(_: Topology, document: Document) -> Iterator[StatusProblem]:
     """Yield a problem for each service that refuses writes, and for each reachable node that does not vote."""
-    for name, row in document["coordination"].items():
+    for name, row in STATUS.of(document).items():
         if row["full"]:
             text = f"`{name}` has used up its quota, so it accepts no writes; delete keys, or increase `quota`"
             node = row["leader"] or next(iter(row["nodes"]))
@@ -75,7 +96,7 @@ def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem
                 )
 
 
-def rows(part: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def rows(part: Mapping[str, ServiceRow]) -> Iterator[tuple[str, str]]:
     """Yield each service's rows for the table of `cluster status`."""
     for name, row in part.items():
         states = {node: state_text(member["state"], node, row["unknown"]) for node, member in row["nodes"].items()}
@@ -83,7 +104,7 @@ def rows(part: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
         yield "", ", ".join(f"{node} {state}" for node, state in states.items())
 
 
-def tolerance_text(row: Mapping[str, Any]) -> str:
+def tolerance_text(row: ServiceRow) -> str:
     """Return whether a service accepts writes, and how many more failures it survives."""
     if row["full"] or not row["majority"]:
         return (
@@ -101,4 +122,4 @@ def queries(_: Topology, host: Host) -> dict[str, str]:
     return {f"coordination_{engine}": QUERY.format(engine=engine) for engine in ENGINES if engine in host.groups}
 
 
-STATUS = Status("coordination", queries, describe_services, problems, rows)
+STATUS: Status[dict[str, ServiceRow]] = Status("coordination", queries, describe_services, problems, rows)

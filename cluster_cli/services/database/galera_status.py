@@ -1,12 +1,12 @@
 """Report the state of a Galera group, and the guarantee that the group gives for writes."""
 
 from collections.abc import Iterator, Mapping
-from typing import Any
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.members import majority
 from cluster_cli.services.database.sql import MARIADB_COMMAND
+from cluster_cli.services.database.status_rows import DatabaseRow, ModeRow, ServerRow, has_quorum, present_votes
 from cluster_cli.topology.databases import Database
 
 # See "Galera status variables" in Galera's documentation.
@@ -15,7 +15,7 @@ SYNCED = "Synced"
 SPLIT_GUARANTEE = "acknowledged writes reach only some of the nodes"
 
 
-def member(outcome: Outcome | None) -> dict[str, Any]:
+def member(outcome: Outcome | None) -> ServerRow:
     """Return the state that a node reports."""
     rows = (line.split("\t", 1) for line in outcome.stdout.splitlines()) if outcome and outcome.rc == 0 else ()
     variables = {row[0]: row[1] for row in rows if len(row) == 2}
@@ -29,12 +29,12 @@ def member(outcome: Outcome | None) -> dict[str, Any]:
     }
 
 
-def is_healthy_member(row: Mapping[str, Any]) -> bool:
+def is_healthy_member(row: ServerRow) -> bool:
     """Return whether a node is synced and belongs to the part of the group that has the majority."""
-    return bool(row["primary"]) and row["state"] == SYNCED
+    return row["primary"] and row["state"] == SYNCED
 
 
-def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen: str | None) -> dict[str, Any]:
+def describe(database: Database, nodes: Mapping[str, ServerRow], chosen: str | None) -> ModeRow:
     """Return the state of the whole database. `chosen` is the node to which load balancers send writes, if any."""
     healthy = [name for name, row in nodes.items() if is_healthy_member(row)]
     # The group still counts a failed node for a few seconds, so cap the votes at the number of nodes that reply.
@@ -64,12 +64,12 @@ def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen:
     }
 
 
-def member_count(nodes: Mapping[str, Mapping[str, Any]]) -> int:
+def member_count(nodes: Mapping[str, ServerRow]) -> int:
     """Return the group size that the healthy nodes report."""
     return max((row["members"] for row in nodes.values() if is_healthy_member(row)), default=0)
 
 
-def is_split(nodes: Mapping[str, Mapping[str, Any]]) -> bool:
+def is_split(nodes: Mapping[str, ServerRow]) -> bool:
     """Return whether the healthy nodes are in different groups, judging by the group size that each reports."""
     sizes = [row["members"] for row in nodes.values() if is_healthy_member(row)]
     return len(sizes) > 1 and (len(sizes) > max(sizes) or 1 in sizes)
@@ -92,12 +92,12 @@ def describe_guarantee(healthy: int, tolerated: int) -> str:
     return f"every acknowledged write is on {healthy} node{'s' if healthy > 1 else ''}; {tolerance}"
 
 
-def counts_unknown_nodes(row: Mapping[str, Any]) -> bool:
+def counts_unknown_nodes(row: DatabaseRow) -> bool:
     """Return whether the group has more members than the nodes that answer."""
-    return bool(member_count(row["nodes"]) > row["quorum"]["present"])
+    return member_count(row["nodes"]) > present_votes(row)
 
 
-def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def problems(database: Database, row: DatabaseRow) -> Iterator[tuple[str, str]]:
     """Yield problems as (node, sentence). The node is empty for a problem of the whole database."""
     for node, node_state in row["nodes"].items():
         if not is_healthy_member(node_state):
@@ -115,16 +115,16 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
             f"{voting} nodes vote, but the topology has {len(database.voters)}: stop the extra server",
         )
     all_healthy = all(is_healthy_member(node_state) for node_state in row["nodes"].values())
-    if database.arbiter and all_healthy and row["quorum"]["present"] < len(database.voters):
+    if database.arbiter and all_healthy and present_votes(row) < len(database.voters):
         yield database.arbiter, "does not vote"
 
 
-def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
+def next_command(name: str, row: DatabaseRow, node: str) -> str:
     """Return the command that solves a problem of a node, or of the whole database if `node` is empty.
 
     A node joins the group when its server starts, and `cluster up` starts the server.
     """
-    if not row["quorum"]["has"]:
+    if not has_quorum(row):
         return f"cluster recover {name}"
     if not node and is_split(row["nodes"]):
         return "if this persists, stop the servers with the wrong data, move that data aside, and run `cluster up`"

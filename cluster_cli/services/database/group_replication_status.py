@@ -1,10 +1,10 @@
 """Report the state of a MySQL group, and the guarantee that the group gives for writes."""
 
 from collections.abc import Iterator, Mapping
-from typing import Any
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.outcome import Outcome
+from cluster_cli.services.database.status_rows import DatabaseRow, ModeRow, ServerRow, has_quorum, present_votes
 from cluster_cli.topology.databases import Database
 from cluster_node.base.majority import majority_of
 from cluster_node.mysql.group import ONLINE, PRIMARY, UNREACHABLE, has_majority
@@ -30,7 +30,7 @@ SELECT 'lag', COALESCE(MAX(GREATEST(0, TIMESTAMPDIFF(MICROSECOND, applying_trans
 STATE_COMMAND = f'mysql --no-defaults --connect-timeout=3 -BN --raw -e "{" ".join(SQL.split())}"'
 
 
-def member(outcome: Outcome | None) -> dict[str, Any]:
+def member(outcome: Outcome | None) -> ServerRow:
     """Return a node's reported state. Each `member` row of STATE_COMMAND has a UUID, state, role and address."""
     lines = outcome.stdout.splitlines() if outcome and outcome.rc == 0 else []
     rows = [line.split("\t", 1) for line in lines if "\t" in line]
@@ -53,21 +53,21 @@ def member(outcome: Outcome | None) -> dict[str, Any]:
     }
 
 
-def is_healthy_member(row: Mapping[str, Any]) -> bool:
+def is_healthy_member(row: ServerRow) -> bool:
     """Return whether a node is online and belongs to the part of the group that has the majority."""
     return row["state"] == ONLINE and has_majority(row["members"], row["unreachable"]) and not row["offline"]
 
 
-def is_primary(row: Mapping[str, Any]) -> bool:
+def is_primary(row: ServerRow) -> bool:
     """Return whether a node is the primary of the group."""
     return is_healthy_member(row) and row["role"] == PRIMARY
 
 
 def describe(
     database: Database,
-    nodes: Mapping[str, Mapping[str, Any]],
+    nodes: Mapping[str, ServerRow],
     chosen: str | None,  # noqa: ARG001
-) -> dict[str, Any]:
+) -> ModeRow:
     """Return the state of the whole database. `chosen` is not used, because the group reports its primary."""
     healthy = [name for name, row in nodes.items() if is_healthy_member(row)]
     primary = next((name for name in healthy if is_primary(nodes[name])), None)
@@ -93,7 +93,7 @@ def describe(
     }
 
 
-def member_count(nodes: Mapping[str, Mapping[str, Any]]) -> int:
+def member_count(nodes: Mapping[str, ServerRow]) -> int:
     """Return the number of reachable members according to the group."""
     return max(
         (row["members"] - row["unreachable"] for row in nodes.values() if is_healthy_member(row)), default=0
@@ -120,12 +120,12 @@ def describe_guarantee(healthy: int, votes: int, tolerated: int) -> str:
     return f"a majority of the {votes} nodes received every write before it was acknowledged; {tolerance}"
 
 
-def counts_unknown_nodes(row: Mapping[str, Any]) -> bool:
+def counts_unknown_nodes(row: DatabaseRow) -> bool:
     """Return whether the group has more members than the nodes that answer."""
-    return bool(member_count(row["nodes"]) > row["quorum"]["present"])
+    return member_count(row["nodes"]) > present_votes(row)
 
 
-def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def problems(database: Database, row: DatabaseRow) -> Iterator[tuple[str, str]]:
     """Yield problems as (node, sentence). The node is empty for a problem of the whole database."""
     for node, node_state in row["nodes"].items():
         if not is_healthy_member(node_state):
@@ -140,9 +140,9 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
         yield "", f"{' and '.join(primaries)} both claim to be primary"
 
 
-def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
+def next_command(name: str, row: DatabaseRow, node: str) -> str:
     """Return the command that solves a problem of a node, or of the whole database if `node` is empty."""
-    if not row["quorum"]["has"]:
+    if not has_quorum(row):
         return f"cluster recover {name}"
     if not node and not row["writable"]:
         return f"cluster db unfence {name}"  # the group is healthy, but its primary is read-only

@@ -3,7 +3,9 @@
 from collections.abc import Iterator
 from functools import partial
 
-from cluster_cli.contract.members import Document, Members, fixed_size_hint, is_node_healthy, majority
+from cluster_cli.contract.document import Document
+from cluster_cli.contract.members import Members, fixed_size_hint, is_node_healthy, majority
+from cluster_cli.services.database.status import STATUS
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
 
@@ -39,7 +41,7 @@ def removal_hint(name: str, database: Database) -> str:
 
 def holds_data(name: str, document: Document, node: str) -> bool:
     """Return whether a node has all of a database's data, or is receiving the latest changes."""
-    row = document["databases"][name]
+    row = STATUS.of(document)[name]
     return node == row["primary"] or bool(row["replicas"].get(node, {}).get("running"))
 
 

@@ -3,10 +3,16 @@
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import asdict, replace
-from typing import Any
+from typing import Any, cast
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT, NodeState, format_delay, parse_state
+from cluster_cli.services.database.status_rows import (
+    DatabaseRow,
+    ModeRow,
+    ReplicaRow,
+    ServerRow,
+)
 from cluster_cli.topology.databases import Database
 from cluster_node.mysql import positions
 
@@ -15,10 +21,10 @@ STATE_COMMAND = f"{PROGRAM} look"
 NO_ANSWER = "it does not answer"
 
 
-def member(outcome: Outcome | None) -> dict[str, Any]:
+def member(outcome: Outcome | None) -> ServerRow:
     """Return a node's status row: the fields of its NodeState, plus its role under the key `state`."""
     state = reported_state(outcome)
-    return asdict(state) | {"state": role_of(state) if state.running else None}
+    return cast("ServerRow", asdict(state) | {"state": role_of(state) if state.running else None})
 
 
 def reported_state(outcome: Outcome | None) -> NodeState:
@@ -29,9 +35,10 @@ def reported_state(outcome: Outcome | None) -> NodeState:
     return NodeState(why=NO_ANSWER)
 
 
-def state_of(row: Mapping[str, Any]) -> NodeState:
+def state_of(row: ServerRow) -> NodeState:
     """Return the NodeState from which a node's status row was built."""
-    return NodeState(**{name: value for name, value in row.items() if name != "state"})
+    values: dict[str, Any] = {name: value for name, value in row.items() if name != "state"}
+    return NodeState(**values)
 
 
 def role_of(state: NodeState) -> str:
@@ -45,7 +52,7 @@ def role_of(state: NodeState) -> str:
     return "replica" if state.replicates else "cut off"
 
 
-def describe(database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen: str | None) -> dict[str, Any]:  # noqa: ARG001
+def describe(database: Database, nodes: Mapping[str, ServerRow], chosen: str | None) -> ModeRow:  # noqa: ARG001
     """Return the state of the whole database. `chosen` is not used, because the servers report the primary."""
     states = {name: state_of(row) for name, row in nodes.items()}
     writers = [name for name, state in states.items() if state.writable]
@@ -85,7 +92,7 @@ def without_failed_replicas(states: Mapping[str, NodeState], primary: str | None
     return replace(states[primary], clients=min(states[primary].clients, running))
 
 
-def describe_replica(state: NodeState, primary: NodeState | None, *, running: bool) -> dict[str, Any]:
+def describe_replica(state: NodeState, primary: NodeState | None, *, running: bool) -> ReplicaRow:
     """Return the state of a replica. The key `behind` counts the transactions that are not yet applied."""
     return {
         "running": running,
@@ -120,19 +127,19 @@ def guarantee(primary: NodeState | None, node_count: int) -> str:
     )
 
 
-def counts_unknown_nodes(row: Mapping[str, Any]) -> bool:
+def counts_unknown_nodes(row: DatabaseRow) -> bool:
     """Return whether a node that could not be asked is the source of a replica, or acknowledges writes."""
     answering = sum(node["running"] for name, node in row["nodes"].items() if name != row["primary"])
     return row["acknowledging"] > answering or any(follows_unknown_node(row, name) for name in row["nodes"])
 
 
-def follows_unknown_node(row: Mapping[str, Any], name: str) -> bool:
+def follows_unknown_node(row: DatabaseRow, name: str) -> bool:
     """Return whether a node replicates from a node that could not be asked."""
     state = state_of(row["nodes"][name])
     return state.replicates and state.follows in row.get("unknown", ())
 
 
-def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def problems(database: Database, row: DatabaseRow) -> Iterator[tuple[str, str]]:
     """Yield problems as (node, message). The node is empty if the problem affects the whole database."""
     if len(row["writers"]) > 1:
         writers = " and ".join(f"{name} (at {row['nodes'][name]['position']})" for name in row["writers"])
@@ -164,7 +171,7 @@ def problems(database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, 
             yield name, f"has {actual}, but should have {expected} (cluster up --only database)"
 
 
-def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
+def next_command(name: str, row: DatabaseRow, node: str) -> str:
     """Return the command that fixes a problem on `node`, or in the whole database if `node` is empty."""
     if len(row["writers"]) > 1:
         least_followed = min(row["writers"], key=lambda writer: row["nodes"][writer]["clients"])
@@ -179,7 +186,7 @@ def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
     return "cluster up --only database"
 
 
-def not_following_reason(node_row: Mapping[str, Any]) -> str:
+def not_following_reason(node_row: ServerRow) -> str:
     """Return a short reason why a node does not follow the primary."""
     if node_row["follows"]:
         return (

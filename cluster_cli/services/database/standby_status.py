@@ -6,6 +6,7 @@ from typing import Any
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.services.database.replication_node import format_delay
 from cluster_cli.services.database.replication_status import NO_ANSWER
+from cluster_cli.services.database.status_rows import StandbyRow
 from cluster_cli.topology.databases import Database
 
 PROGRAM = "python3 -IB /usr/local/lib/cluster/standby"  # roles/standby installs it
@@ -18,7 +19,7 @@ def parse_reports(outcome: Outcome | None) -> dict[str, dict[str, Any]]:
     return outcome.json({}) if outcome else {}
 
 
-def member(report: Mapping[str, Any] | None) -> dict[str, Any]:
+def member(report: Mapping[str, Any] | None) -> StandbyRow:
     """Return the state of a standby server for `cluster status`.
 
     `report` is the standby node's report about that server (cluster_node/standby/state.py).
@@ -51,7 +52,7 @@ def state_text(row: Mapping[str, Any]) -> str | None:
     return "stands by" if is_replicating(row) else "cut off"
 
 
-def problems(name: str, database: Database, standby: Mapping[str, Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
+def problems(name: str, database: Database, standby: Mapping[str, StandbyRow]) -> Iterator[tuple[str, str]]:
     """Yield problems as (node, message). `standby` has the state of each standby of database `name`, by node."""
     for node, row in standby.items():
         expected_delay = database.standby[node] // SECOND
@@ -71,7 +72,7 @@ def problems(name: str, database: Database, standby: Mapping[str, Mapping[str, A
             yield node, f"its standby is {lag:.0f} s behind, but should be {delay_text(expected_delay)}"
 
 
-def next_command(name: str, row: Mapping[str, Any], node: str) -> str:
+def next_command(name: str, row: StandbyRow, node: str) -> str:
     """Return the command that fixes a problem with the standby of database `name` on `node`."""
     if row["held"]:
         return f"cluster db release {node} {name}"

@@ -1,12 +1,13 @@
 """Build the database part of `cluster status`, for all modes."""
 
 from collections.abc import Iterator, Mapping
-from typing import Any, Protocol
+from typing import Protocol
 
 from cluster_cli.base.haproxy import stick_table_server
 from cluster_cli.base.outcome import NOT_RUN, Outcome
+from cluster_cli.contract.document import node_reachability
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.status import QueryResults, Status, StatusProblem, node_reachability
+from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.contract.unknown import balancer_evidence, servers_seen_up, unknown_nodes, unknown_problem
 from cluster_cli.services.database import galera_status as galera
 from cluster_cli.services.database import group_replication_status as group_replication
@@ -14,6 +15,7 @@ from cluster_cli.services.database import replication_status as replication
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database import standby_status as standby
 from cluster_cli.services.database.frontends import WRITE
+from cluster_cli.services.database.status_rows import DatabaseRow, ModeRow, ServerRow, has_quorum
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.site_pairs import balancers_of, first_site, pair_of, writer_candidates
@@ -30,21 +32,19 @@ class Mode(Protocol):
 
     STATE_COMMAND: str  # the shell command that prints the state of a node's server
 
-    def member(self, outcome: Outcome | None) -> dict[str, Any]:
+    def member(self, outcome: Outcome | None) -> ServerRow:
         """Return the state that a node reports. Its key `state` is None if the server does not answer."""
 
-    def describe(
-        self, database: Database, nodes: Mapping[str, Mapping[str, Any]], chosen: str | None
-    ) -> dict[str, Any]:
+    def describe(self, database: Database, nodes: Mapping[str, ServerRow], chosen: str | None) -> ModeRow:
         """Return the state of the whole database. `chosen` is the node to which load balancers send writes."""
 
-    def counts_unknown_nodes(self, row: Mapping[str, Any]) -> bool:
+    def counts_unknown_nodes(self, row: DatabaseRow) -> bool:
         """Return whether the nodes that answer are still connected to a node that could not be asked."""
 
-    def problems(self, database: Database, row: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    def problems(self, database: Database, row: DatabaseRow) -> Iterator[tuple[str, str]]:
         """Yield problems as (node, message). The node is empty if the problem affects the whole database."""
 
-    def next_command(self, name: str, row: Mapping[str, Any], node: str) -> str:
+    def next_command(self, name: str, row: DatabaseRow, node: str) -> str:
         """Return the command that fixes a problem on `node`, or in the whole database if `node` is empty."""
 
 
@@ -69,7 +69,7 @@ def describe_database(
     chosen: str | None = None,
     standby_outcomes: Mapping[str, Outcome] | None = None,
     seen_up: list[str] | None = None,
-) -> dict[str, Any]:
+) -> DatabaseRow:
     """Return the state of a database, its nodes and its standbys.
 
     Args:
@@ -83,7 +83,7 @@ def describe_database(
     database = topology.databases[name]
     mode = MODES[database.mode]
     nodes = {node: mode.member(outcomes.get(node)) for node in database.nodes}
-    row: dict[str, Any] = {
+    row: DatabaseRow = {
         "engine": database.engine,
         "mode": database.mode,
         "through": database.through,
@@ -96,13 +96,12 @@ def describe_database(
             node: standby.member(standby.parse_reports((standby_outcomes or {}).get(node)).get(name))
             for node in database.standby
         },
+        "unknown": unknown_nodes(outcomes, database.nodes)
+        + unknown_nodes(standby_outcomes or {}, database.standby),
+        "seen_up": seen_up,
+        "spares": list(database.spares),
+        **mode.describe(database, nodes, chosen),
     }
-    row["unknown"] = unknown_nodes(outcomes, database.nodes) + unknown_nodes(
-        standby_outcomes or {}, database.standby
-    )
-    row["seen_up"] = seen_up
-    row["spares"] = list(database.spares)
-    row |= mode.describe(database, nodes, chosen)
     # In a two-site database, one site is always read-only. The service `sites` checks that it is the right site.
     if pair_of(topology, name):
         row["read_only_site"] = has_quorum(row) and not row["writable"]
@@ -113,12 +112,12 @@ def describe_database(
     return row
 
 
-def silent_nodes(row: Mapping[str, Any]) -> list[str]:
+def silent_nodes(row: DatabaseRow) -> list[str]:
     """Return the nodes of a database that could not be asked, without its standbys."""
     return [node for node in row["unknown"] if node in row["nodes"]]
 
 
-def is_undetermined(row: Mapping[str, Any]) -> bool:
+def is_undetermined(row: DatabaseRow) -> bool:
     """Return whether a node that could not be asked may accept writes, while no other node is known to.
 
     The question is settled if the primary answers, if the load balancers find no node that accepts writes, or if
@@ -133,7 +132,7 @@ def is_undetermined(row: Mapping[str, Any]) -> bool:
     return bool(silent) and not (is_cut_off and not row["seen_up"])
 
 
-def undetermined_problem(name: str, row: Mapping[str, Any]) -> StatusProblem:
+def undetermined_problem(name: str, row: DatabaseRow) -> StatusProblem:
     """Return the problem that it is unknown whether a database accepts writes.
 
     A recovery is mentioned only if some nodes answer, and nothing shows that the others are running.
@@ -151,18 +150,7 @@ def undetermined_problem(name: str, row: Mapping[str, Any]) -> StatusProblem:
     )
 
 
-def has_quorum(row: Mapping[str, Any]) -> bool:
-    """Return whether enough nodes are healthy for the database to accept writes.
-
-    Galera and Group Replication need a majority of the votes. Mode `replication` needs a primary that would accept
-    writes if its site were the active one.
-    """
-    if row["quorum"]:
-        return bool(row["quorum"]["has"])
-    return bool(row["primary"] and row["nodes"][row["primary"]]["site_primary"] and not row["writers"])
-
-
-def is_working(row: Mapping[str, Any]) -> bool:
+def is_working(row: DatabaseRow) -> bool:
     """Return whether a database accepts writes, or is the healthy, read-only site of a two-site database."""
     return bool(row["writable"] or row.get("read_only_site"))
 
@@ -193,7 +181,7 @@ def client_addresses(topology: Topology, database: Database) -> dict[str, str]:
 
 
 def problems(
-    topology: Topology, rows: Mapping[str, Mapping[str, Any]], reachable: Mapping[str, bool]
+    topology: Topology, rows: Mapping[str, DatabaseRow], reachable: Mapping[str, bool]
 ) -> Iterator[StatusProblem]:
     """Yield each problem. `reachable` says which nodes answered; unreachable nodes are reported elsewhere."""
     for name, row in rows.items():
@@ -206,7 +194,7 @@ def fenced_message(name: str) -> str:
     return f"database {name} is fenced and accepts no writes; run `cluster db unfence {name}`"
 
 
-def database_problems(name: str, row: Mapping[str, Any], *, unreachable: bool) -> Iterator[StatusProblem]:
+def database_problems(name: str, row: DatabaseRow, *, unreachable: bool) -> Iterator[StatusProblem]:
     """Yield the problems of a whole database: an unfinished restore, blocked writes (a fence), or no writer.
 
     `unreachable` is true if no node of the database answers. Then only `cluster up` can help.
@@ -224,7 +212,7 @@ def database_problems(name: str, row: Mapping[str, Any], *, unreachable: bool) -
 
 
 def node_problems(
-    name: str, database: Database, row: Mapping[str, Any], reachable: Mapping[str, bool]
+    name: str, database: Database, row: DatabaseRow, reachable: Mapping[str, bool]
 ) -> Iterator[StatusProblem]:
     """Yield the problems of a database's reachable nodes and standbys, and the problems that its mode reports."""
     for node in row["no_room"]:
@@ -270,7 +258,7 @@ def queries(topology: Topology, host: Host) -> dict[str, str]:
     }
 
 
-def describe_databases(answers: QueryResults) -> dict[str, Any]:
+def describe_databases(answers: QueryResults) -> dict[str, DatabaseRow]:
     """Return the state of each database."""
     outcomes, standby_outcomes = answers.for_query("database"), answers.for_query("standby")
     return {
@@ -288,10 +276,10 @@ def describe_databases(answers: QueryResults) -> dict[str, Any]:
     }
 
 
-STATUS = Status(
+STATUS: Status[dict[str, DatabaseRow]] = Status(
     "databases",
     queries,
     describe_databases,
-    lambda topology, document: problems(topology, document["databases"], node_reachability(document)),
+    lambda topology, document: problems(topology, STATUS.of(document), node_reachability(document)),
     shows_split_brain=lambda rows: any(row["guarantee"] == galera.SPLIT_GUARANTEE for row in rows.values()),
 )

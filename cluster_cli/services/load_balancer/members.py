@@ -3,8 +3,10 @@
 from collections.abc import Iterator
 from functools import partial
 
-from cluster_cli.contract.members import Document, Members
+from cluster_cli.contract.document import Document
+from cluster_cli.contract.members import Members
 from cluster_cli.services.load_balancer.backend_variables import weight
+from cluster_cli.services.load_balancer.status import STATUS
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.servers import Server
@@ -56,7 +58,7 @@ def backend_groups(topology: Topology, name: str, balancer: LoadBalancer) -> Ite
 
 def is_serving(topology: Topology, balancer: str, backend: str, document: Document, location: str) -> bool:
     """Return whether a server on the node or at the address `location` gets requests and is up."""
-    rows = document["load_balancers"][balancer]["backends"][backend]["servers"]
+    rows = STATUS.of(document)[balancer]["backends"][backend]["servers"]
     servers = topology.load_balancers[balancer].backends[backend].all_servers
     return any(
         rows[name]["up"]

@@ -3,10 +3,11 @@
 import json
 import shlex
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, TypedDict
 
 from cluster_cli.base.haproxy import drained_servers, haproxy_servers, stick_table_server
 from cluster_cli.base.outcome import NOT_RUN, Outcome
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.services.load_balancer.backend_variables import weight
@@ -33,6 +34,29 @@ def up(s):
         return False
 print(json.dumps({s["key"]: up(s) for s in json.loads(sys.argv[1])}))
 """
+
+
+class ServerRow(TypedDict):
+    """The state of a backend's server, both overall and according to each load balancer node."""
+
+    up: bool
+    seen_by: dict[str, bool]
+    drained: bool
+
+
+class BackendRow(TypedDict):
+    """The state of a backend. `chosen` has the servers that get all connections if `one_at_a_time` is set."""
+
+    one_at_a_time: bool
+    chosen: list[str]
+    servers: dict[str, ServerRow]
+
+
+class BalancerRow(TypedDict):
+    """A load balancer's entry in the status document."""
+
+    engine: str
+    backends: dict[str, BackendRow]
 
 
 def probe_targets_json(host_vars: Mapping[str, Any]) -> str:
@@ -76,7 +100,7 @@ def parse_marked_down(outcome: Outcome) -> set[tuple[str, str]]:
 
 def describe_backends(
     balancer: LoadBalancer, outcomes_by_node: Mapping[str, Mapping[str, Outcome]]
-) -> dict[str, Any]:
+) -> dict[str, BackendRow]:
     """Return the state of each server, both overall and according to each load balancer node.
 
     A server is up if all reachable load balancer nodes report it as up.
@@ -98,7 +122,7 @@ def describe_backends(
             "one_at_a_time": backend.one_at_a_time,
             "chosen": chosen_servers(balancer, key, outcomes_by_node),
             "servers": {
-                server: {**server_row(views_by_node, key, server), "drained": (key, server) in drained}
+                server: server_row(views_by_node, key, server, drained=(key, server) in drained)
                 for server in backend.server_names
             },
         }
@@ -115,17 +139,17 @@ def chosen_servers(
     return sorted({server for table in tables if (server := stick_table_server(table, backend, servers))})
 
 
-def is_reported(backend: Mapping[str, Any]) -> bool:
+def is_reported(backend: BackendRow) -> bool:
     """Return whether any load balancer node has reported the state of a backend's servers."""
     return any(row.get("seen_by", True) for row in backend["servers"].values())
 
 
 def server_row(
-    views_by_node: Mapping[str, Mapping[str, Mapping[str, bool]]], backend: str, server: str
-) -> dict[str, Any]:
+    views_by_node: Mapping[str, Mapping[str, Mapping[str, bool]]], backend: str, server: str, *, drained: bool
+) -> ServerRow:
     """Return whether a server is up, both overall and according to each load balancer node."""
     seen_by = {balancer: view.get(backend, {}).get(server, False) for balancer, view in views_by_node.items()}
-    return {"up": bool(seen_by) and all(seen_by.values()), "seen_by": seen_by}
+    return {"up": bool(seen_by) and all(seen_by.values()), "seen_by": seen_by, "drained": drained}
 
 
 def queries(_: Topology, host: Host) -> dict[str, str]:
@@ -143,7 +167,7 @@ def queries(_: Topology, host: Host) -> dict[str, str]:
     }
 
 
-def describe_balancers(answers: QueryResults) -> dict[str, Any]:
+def describe_balancers(answers: QueryResults) -> dict[str, BalancerRow]:
     """Return the engine and the state of the backends for each load balancer."""
     return {
         name: {"engine": balancer.engine, "backends": describe_backends(balancer, answers.outcomes)}
@@ -151,13 +175,13 @@ def describe_balancers(answers: QueryResults) -> dict[str, Any]:
     }
 
 
-def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[str | StatusProblem]:
+def problems(topology: Topology, document: Document) -> Iterator[str | StatusProblem]:
     """Yield a problem for each server that is down, or that is drained although it should get requests.
 
     In a backend with `one_at_a_time`, all connections go to one server. Servers that are down are therefore a
     problem only if no server of that backend is up.
     """
-    for name, balancer in document["load_balancers"].items():
+    for name, balancer in STATUS.of(document).items():
         reported = {key: backend for key, backend in balancer["backends"].items() if is_reported(backend)}
         if balancer["backends"] and not reported:
             yield f"{name}: the state of its servers is unknown, because none of its nodes reports it"
@@ -181,4 +205,4 @@ def should_get_requests(topology: Topology, balancer: str, backend: str, server:
     return weight(topology, settings.all_servers[server]) > 0
 
 
-STATUS = Status("load_balancers", queries, describe_balancers, problems)
+STATUS: Status[dict[str, BalancerRow]] = Status("load_balancers", queries, describe_balancers, problems)

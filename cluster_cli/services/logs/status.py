@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC, datetime
-from typing import Any
+from typing import Any, TypedDict
 
 from cluster_cli.base.durations import short_duration
 from cluster_cli.base.outcome import NOT_RUN, Outcome
@@ -14,12 +14,33 @@ from cluster_cli.topology.model import Topology
 STATE_COMMAND = "cat /run/cluster-log-shipper/status.json"
 
 
-def describe_endpoints(hosts: Iterable[Host], outcomes: Mapping[str, Outcome], now: float) -> dict[str, Any]:
+class ReceiverRow(TypedDict):
+    """How far one receiver has forwarded its logs to an endpoint."""
+
+    until: str
+    behind_seconds: int
+    error: str
+    sent: int
+    refused: int
+    lost_bytes: int
+
+
+class EndpointRow(TypedDict):
+    """An endpoint's entry in the status document."""
+
+    url: str
+    receivers: dict[str, ReceiverRow | None]
+
+
+Endpoints = dict[str, EndpointRow]
+
+
+def describe_endpoints(hosts: Iterable[Host], outcomes: Mapping[str, Outcome], now: float) -> Endpoints:
     """Return each endpoint by name, with its state on each receiver.
 
     The state is None for a receiver that does not answer. `now` is the current time as a Unix timestamp.
     """
-    rows: dict[str, Any] = {}
+    rows: Endpoints = {}
     for host in hosts:
         report: Mapping[str, Any] = outcomes.get(host.name, NOT_RUN).json({})
         for endpoint in host.vars["logs_ship"]:
@@ -29,17 +50,19 @@ def describe_endpoints(hosts: Iterable[Host], outcomes: Mapping[str, Outcome], n
     return rows
 
 
-def receiver_state(report: Mapping[str, Any], now: float) -> dict[str, Any]:
+def receiver_state(report: Mapping[str, Any], now: float) -> ReceiverRow:
     """Return the state of an endpoint on one receiver."""
     return {
         "until": datetime.fromtimestamp(report["until"], UTC).isoformat(timespec="seconds"),
         "behind_seconds": max(0, round(now - report["until"])),
         "error": report["error"],
-        **{name: report[name] for name in ("sent", "refused", "lost_bytes")},
+        "sent": report["sent"],
+        "refused": report["refused"],
+        "lost_bytes": report["lost_bytes"],
     }
 
 
-def problems(rows: Mapping[str, Any]) -> Iterator[StatusProblem]:
+def problems(rows: Endpoints) -> Iterator[StatusProblem]:
     """Yield a problem for each receiver that is too far behind in forwarding logs to an endpoint."""
     for name, row in rows.items():
         for node, report in row["receivers"].items():
@@ -52,14 +75,14 @@ def problems(rows: Mapping[str, Any]) -> Iterator[StatusProblem]:
                 yield StatusProblem(text, f"cluster logs -n {node} -s cluster-log-shipper")
 
 
-def summary_lines(rows: Mapping[str, Any]) -> Iterator[str]:
+def summary_lines(rows: Endpoints) -> Iterator[str]:
     """Yield one line per endpoint. The line says which logs each receiver has forwarded to that endpoint."""
     for name, row in rows.items():
         progress = ", ".join(f"{progress_text(report)} by {node}" for node, report in row["receivers"].items())
         yield f"logs sent to {name} ({row['url']}): {progress}"
 
 
-def progress_text(report: Mapping[str, Any] | None) -> str:
+def progress_text(report: ReceiverRow | None) -> str:
     """Return a phrase that says which logs a receiver has forwarded, such as "all but the last 5 min"."""
     if report is None:
         return "an unknown number"
@@ -72,11 +95,11 @@ def queries(_: Topology, host: Host) -> dict[str, str]:
     return {"shipping": STATE_COMMAND} if host.vars.get("logs_ship") else {}
 
 
-STATUS = Status(
+STATUS: Status[Endpoints] = Status(
     "logs",
     queries,
     lambda answers: describe_endpoints(
         answers.hosts_with_role("logs"), answers.for_query("shipping"), answers.queried_at.timestamp()
     ),
-    lambda _, document: problems(document["logs"]),
+    lambda _, document: problems(STATUS.of(document)),
 )

@@ -1,7 +1,7 @@
 """Read the active alerts from the Alertmanagers, and merge their responses."""
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, TypedDict
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
@@ -15,7 +15,17 @@ PROGRAM, API_PATH = "alertmanager", "/api/v2/alerts"  # version 2 of Alertmanage
 STATES = {"active": "firing", "unprocessed": "firing", "suppressed": "silenced"}
 
 
-Row = dict[str, Any]
+class AlertRow(TypedDict):
+    """An active alert. `told_by` has the monitoring nodes that report it."""
+
+    name: str
+    severity: str
+    state: str
+    since: str
+    summary: str
+    runbook: str
+    labels: dict[str, str]
+    told_by: list[str]
 
 
 def alerts_command(host: Host) -> str:
@@ -23,21 +33,21 @@ def alerts_command(host: Host) -> str:
     return api_command(host, PROGRAM, [API_PATH])
 
 
-def firing_alerts(outcomes: Mapping[str, Outcome]) -> list[Row]:
+def firing_alerts(outcomes: Mapping[str, Outcome]) -> list[AlertRow]:
     """Return each active alert once, with the nodes that report it.
 
     Critical alerts come first. Among the critical alerts, and among the others, the oldest alert comes first.
     """
-    rows: dict[str, Row] = {}
+    rows: dict[str, AlertRow] = {}
     for node, outcome in outcomes.items():
-        alerts: list[Row] = outcome.json([])
+        alerts: list[dict[str, Any]] = outcome.json([])
         for alert in alerts:
             row = rows.setdefault(alert["fingerprint"], alert_row(alert))
             row["told_by"].append(node)
     return sorted(rows.values(), key=lambda row: (row["severity"] != CRITICAL, row["since"], row["name"]))
 
 
-def alert_row(alert: Mapping[str, Any]) -> Row:
+def alert_row(alert: Mapping[str, Any]) -> AlertRow:
     """Convert an alert from Alertmanager's format to a row of the status document."""
     labels, annotations = dict(alert["labels"]), alert.get("annotations", {})
     return {
@@ -59,7 +69,7 @@ def alert_state(status: Mapping[str, Any]) -> str:
     return STATES.get(status["state"], "firing")
 
 
-def problems(rows: list[Row]) -> Iterator[StatusProblem]:
+def problems(rows: list[AlertRow]) -> Iterator[StatusProblem]:
     """Yield a problem for each critical alert that is neither silenced nor inhibited."""
     for row in rows:
         if row["severity"] == CRITICAL and row["state"] == "firing":

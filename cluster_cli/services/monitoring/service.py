@@ -11,7 +11,7 @@ from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.status import QueryResults, Status
 from cluster_cli.services.monitoring import last_runs
 from cluster_cli.services.monitoring.certificates import certificates
-from cluster_cli.services.monitoring.firing_alerts import Row, alerts_command, firing_alerts, problems
+from cluster_cli.services.monitoring.firing_alerts import AlertRow, alerts_command, firing_alerts, problems
 from cluster_cli.services.monitoring.listeners import listeners
 from cluster_cli.services.monitoring.rules import RULES, job_names_are_free
 from cluster_cli.services.monitoring.variables import (
@@ -63,17 +63,17 @@ def members(topology: Topology) -> Iterator[Members]:
         yield Members("monitoring", "node", (node,), needed=0, local_data={node: "the metrics of all nodes"})
 
 
-def describe_alerts(answers: QueryResults) -> list[Row]:
+def describe_alerts(answers: QueryResults) -> list[AlertRow]:
     """Return the active alerts."""
     outcomes = answers.for_query("alerts")
     return firing_alerts({host.name: outcomes[host.name] for host in answers.hosts_with_role("alertmanager")})
 
 
-ALERTS = Status(
+ALERTS: Status[list[AlertRow]] = Status(
     "alerts",
     lambda _, host: {"alerts": alerts_command(host)} if "alertmanager" in host.groups else {},
     describe_alerts,
-    lambda _, document: problems(document["alerts"]),
+    lambda _, document: problems(ALERTS.of(document)),
 )
 LAST_RUNS = Status(
     "runs",

@@ -3,7 +3,9 @@
 from collections.abc import Iterator
 from functools import partial
 
-from cluster_cli.contract.members import Document, Members, fixed_size_hint, majority
+from cluster_cli.contract.document import Document
+from cluster_cli.contract.members import Members, fixed_size_hint, majority
+from cluster_cli.services.shares.status import STATUS
 from cluster_cli.topology.model import Topology
 
 
@@ -30,9 +32,9 @@ def members(topology: Topology) -> Iterator[Members]:
 
 def is_brick_up(name: str, document: Document, node: str) -> bool:
     """Return whether a node's brick (its GlusterFS copy) of the share `name` is up."""
-    return bool(document["shares"][name]["copies"][node])
+    return STATUS.of(document)[name]["copies"][node]
 
 
 def unhealed_count(name: str, document: Document) -> int:
     """Return the number of files that are not yet the same on all bricks of the share `name`."""
-    return document["shares"][name]["unhealed"] or 0
+    return STATUS.of(document)[name]["unhealed"] or 0

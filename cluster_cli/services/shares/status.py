@@ -1,11 +1,12 @@
 """The state of shares: their bricks (each node's copy), the files that differ between bricks, and the mounts."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from typing import Any, TypedDict
 
+from cluster_cli.contract.document import Document, node_reachability
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.members import majority
-from cluster_cli.contract.status import QueryResults, Status, StatusProblem, node_reachability
+from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.contract.unknown import UNKNOWN, state_text, unknown_nodes, unknown_problem
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.shares import Share
@@ -13,6 +14,19 @@ from cluster_cli.topology.shares import Share
 # Names of the two status queries. PROGRAMS maps each query to its role and its program.
 BRICKS_QUERY, MOUNTS_QUERY = "share copies", "share mounts"
 PROGRAMS = {BRICKS_QUERY: ("glusterfs", "glusterfs"), MOUNTS_QUERY: ("share_mounts", "share-mounts")}
+
+
+class ShareRow(TypedDict):
+    """A share's entry in the status document."""
+
+    path: str | None
+    nfs: str | None
+    arbiter: str | None
+    majority: bool
+    unhealed: int
+    copies: dict[str, bool]
+    mounts: dict[str, bool]
+    unknown: list[str]
 
 
 def queries(_: Topology, host: Host) -> dict[str, str]:
@@ -24,7 +38,7 @@ def queries(_: Topology, host: Host) -> dict[str, str]:
     }
 
 
-def describe(answers: QueryResults) -> dict[str, Any]:
+def describe(answers: QueryResults) -> dict[str, ShareRow]:
     """Return the state of each share."""
     bricks: dict[str, Any] = {node: outcome.json({}) for node, outcome in answers.for_query(BRICKS_QUERY).items()}
     mounts: dict[str, Any] = {node: outcome.json({}) for node, outcome in answers.for_query(MOUNTS_QUERY).items()}
@@ -46,7 +60,7 @@ def describe_share(
     bricks: Mapping[str, Mapping[str, Any]],
     mounts: Mapping[str, Mapping[str, Any]],
     unknown: Sequence[str] = (),
-) -> dict[str, Any]:
+) -> ShareRow:
     """Return the state of a share.
 
     `bricks` and `mounts` hold the results of the two queries, by node and then by share. `unknown` has the nodes
@@ -80,10 +94,10 @@ def nfs_virtual_ip(topology: Topology, share: Share) -> str:
     return str(balancer.virtual_ips[0].address) if balancer and balancer.virtual_ips else ""
 
 
-def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
+def problems(_: Topology, document: Document) -> Iterator[StatusProblem]:
     """Yield each problem. Unreachable nodes are reported elsewhere."""
     is_reachable = node_reachability(document)
-    for name, row in document["shares"].items():
+    for name, row in STATUS.of(document).items():
         if not row["majority"]:
             yield majority_problem(name, row)
         for node, up in row["copies"].items():
@@ -98,7 +112,7 @@ def problems(_: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem
                 yield StatusProblem(text, f"cluster logs -n {node} -s cluster-share-mounts")
 
 
-def majority_problem(name: str, row: Mapping[str, Any]) -> StatusProblem:
+def majority_problem(name: str, row: ShareRow) -> StatusProblem:
     """Return the problem of a share of which too few bricks are known to be up."""
     silent = [node for node, up in row["copies"].items() if not up and node in row["unknown"]]
     if sum(row["copies"].values()) + len(silent) >= majority(row["copies"]):
@@ -106,7 +120,7 @@ def majority_problem(name: str, row: Mapping[str, Any]) -> StatusProblem:
     return StatusProblem(f"share {name}: most of its bricks are down, so it cannot be used", "cluster up")
 
 
-def table_rows(shares: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def table_rows(shares: Mapping[str, ShareRow]) -> Iterator[tuple[str, str]]:
     """Yield the bricks and the mounts of each share for `cluster status`."""
     for name, row in shares.items():
         states = [
@@ -126,4 +140,4 @@ def table_rows(shares: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
             yield "  with NFS", row["nfs"]
 
 
-STATUS = Status("shares", queries, describe, problems, table_rows)
+STATUS: Status[dict[str, ShareRow]] = Status("shares", queries, describe, problems, table_rows)

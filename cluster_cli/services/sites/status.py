@@ -1,10 +1,11 @@
 """The state of databases and shares with two sites. The two sites of one database or share are called a pair."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from typing import TypedDict
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.durations import short_duration
+from cluster_cli.contract.document import Document, writer_row
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.site_reports import Reports, report_command
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
@@ -13,7 +14,33 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.site_pairs import Pair, all_pairs, pairs_on, share_site_settings
 
-Row = Mapping[str, Any]
+
+class WitnessRow(TypedDict):
+    """The witness of a pair, and whether it answers."""
+
+    node: str
+    answers: bool
+
+
+class PairRow(TypedDict):
+    """A pair's entry in the status document."""
+
+    kind: str
+    active: str
+    passive: str
+    moving: bool
+    writable: list[str]
+    down: bool
+    complete: bool
+    receiver: str | None
+    source: str | None
+    delay_seconds: float | None
+    backlog: int | None
+    needs_copy: bool
+    why: dict[str, str]
+    saved: dict[str, list[str]]
+    unknown: dict[str, list[str]]
+    witness: WitnessRow | None
 
 
 def queries(topology: Topology, host: Host) -> dict[str, str]:
@@ -21,7 +48,7 @@ def queries(topology: Topology, host: Host) -> dict[str, str]:
     return {f"sites/{pair.first}": report_command(pair) for pair in pairs_on(topology, host.name)}
 
 
-def describe_pairs(answers: QueryResults) -> dict[str, Any]:
+def describe_pairs(answers: QueryResults) -> dict[str, PairRow]:
     """Return the state of each pair."""
     return {
         pair.first: describe_pair(
@@ -38,7 +65,7 @@ def site_nodes(topology: Topology, pair: Pair, site: str) -> tuple[str, ...]:
     return tuple(node for node in nodes if node in pair.data_nodes)
 
 
-def describe_pair(reports: Reports, nodes_by_site: Mapping[str, Sequence[str]] = {}) -> dict[str, Any]:
+def describe_pair(reports: Reports, nodes_by_site: Mapping[str, Sequence[str]] = {}) -> PairRow:
     """Return the state of a pair (docs/reference/status.md). `nodes_by_site` has the nodes that were asked."""
     pair, record = reports.pair, reports.record
     passive, witness = pair.other(record.active), pair.settings.witness
@@ -66,13 +93,13 @@ def describe_pair(reports: Reports, nodes_by_site: Mapping[str, Sequence[str]] =
     }
 
 
-def problems(topology: Topology, document: Mapping[str, Any]) -> Iterator[StatusProblem]:
+def problems(topology: Topology, document: Document) -> Iterator[StatusProblem]:
     """Yield the problems of each pair."""
     pairs_by_name = {pair.first: pair for pair in all_pairs(topology)}
-    for name, row in document["sites"].items():
+    for name, row in STATUS.of(document).items():
         pair = pairs_by_name[name]
-        fenced = not pair.is_share and document["databases"][row["active"]]["fenced"]
-        seen_up = None if pair.is_share else document["databases"][row["active"]].get("seen_up")
+        fenced = not pair.is_share and writer_row(document, "databases", row["active"])["fenced"]
+        seen_up = None if pair.is_share else writer_row(document, "databases", row["active"]).get("seen_up")
         yield from write_problems(name, row, fenced=fenced, seen_up=seen_up)
         yield from replication_problems(row, max_lag(topology, pair, row["passive"]))
         if (witness := row["witness"]) and not witness["answers"]:
@@ -86,7 +113,7 @@ def max_lag(topology: Topology, pair: Pair, site: str) -> float:
 
 
 def write_problems(
-    name: str, row: Row, *, fenced: bool, seen_up: list[str] | None = None
+    name: str, row: PairRow, *, fenced: bool, seen_up: list[str] | None = None
 ) -> Iterator[StatusProblem]:
     """Yield a problem unless the active site is the only site that accepts writes.
 
@@ -121,7 +148,7 @@ def write_problems(
         )
 
 
-def replication_problems(row: Row, max_lag: float) -> Iterator[StatusProblem]:
+def replication_problems(row: PairRow, max_lag: float) -> Iterator[StatusProblem]:
     """Yield a problem if the passive site does not replicate from the active site, or is too far behind."""
     active, passive = row["active"], row["passive"]
     if row["moving"] or active not in row["writable"]:
@@ -138,7 +165,7 @@ def replication_problems(row: Row, max_lag: float) -> Iterator[StatusProblem]:
         yield StatusProblem(f"{passive} is {lag_text(row)} {active}", "cluster status --watch")
 
 
-def lag_text(row: Row) -> str:
+def lag_text(row: PairRow) -> str:
     """Return how far the passive site is behind, as a phrase such as "2 s and 14 transactions behind"."""
     amounts = [] if row["delay_seconds"] is None else [short_duration(row["delay_seconds"])]
     if row["kind"] == "share":
@@ -146,7 +173,7 @@ def lag_text(row: Row) -> str:
     return " and ".join([*amounts, count(row["backlog"] or 0, "transaction")]) + " behind"
 
 
-def table_rows(part: Mapping[str, Row]) -> Iterator[tuple[str, str]]:
+def table_rows(part: Mapping[str, PairRow]) -> Iterator[tuple[str, str]]:
     """Yield a row for each pair."""
     for name, row in part.items():
         following = f"follows (from {row['source']} to {row['receiver']}), {lag_text(row)}"
@@ -158,4 +185,4 @@ def table_rows(part: Mapping[str, Row]) -> Iterator[tuple[str, str]]:
             yield "  saved files", f"cluster site writes {site}"
 
 
-STATUS = Status("sites", queries, describe_pairs, problems, table_rows)
+STATUS: Status[dict[str, PairRow]] = Status("sites", queries, describe_pairs, problems, table_rows)

@@ -2,7 +2,6 @@
 
 import time
 from collections.abc import Mapping
-from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database.live import LiveDatabase
@@ -13,12 +12,13 @@ from cluster_cli.services.database.group_replication_status import (
     is_primary,
     member,
 )
+from cluster_cli.services.database.status_rows import ServerRow
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
 JOIN_UNIT = "cluster-group-join"
 STARTUP_SECONDS = 180.0
 WAIT_FOR_SERVER = "until mysql --no-defaults -e 'SELECT 1' >/dev/null 2>&1; do sleep 1; done"
-Nodes = dict[str, dict[str, Any]]
+Nodes = dict[str, ServerRow]
 
 
 def member_states(live: LiveDatabase) -> Nodes:
@@ -26,13 +26,13 @@ def member_states(live: LiveDatabase) -> Nodes:
     return {node: member(result) for node, result in collect_outcomes(live, live.nodes, STATE_COMMAND).items()}
 
 
-def describe_nodes(nodes: Mapping[str, Mapping[str, Any]]) -> tuple[str, ...]:
+def describe_nodes(nodes: Mapping[str, ServerRow]) -> tuple[str, ...]:
     """Return one line about the state of each node, for plans and errors."""
     all_gtids = union(GtidSet.parse(row["has"]) for row in nodes.values())
     return tuple(state_line(name, row, all_gtids) for name, row in nodes.items())
 
 
-def state_line(name: str, row: Mapping[str, Any], all_gtids: GtidSet) -> str:
+def state_line(name: str, row: ServerRow, all_gtids: GtidSet) -> str:
     """Return one line about a node: its state, its transactions, and how many transactions it lacks."""
     if row["state"] is None:
         return f"{name}: its server does not answer"
@@ -42,12 +42,12 @@ def state_line(name: str, row: Mapping[str, Any], all_gtids: GtidSet) -> str:
     return f"{name}: {state}, has {node_gtids or 'nothing'}{missing_text}"
 
 
-def find_primary(nodes: Mapping[str, Mapping[str, Any]]) -> str | None:
+def find_primary(nodes: Mapping[str, ServerRow]) -> str | None:
     """Return the primary of the group; None if there is none."""
     return next((name for name, row in nodes.items() if is_primary(row)), None)
 
 
-def online_members(nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def online_members(nodes: Mapping[str, ServerRow]) -> list[str]:
     """Return the nodes that are online members of a group that has a majority."""
     return [name for name, row in nodes.items() if is_healthy_member(row)]
 

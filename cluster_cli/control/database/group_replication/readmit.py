@@ -8,7 +8,6 @@ copy, this module first checks that a member has the needed logs. It also increa
 
 import time
 from collections.abc import Mapping, Sequence
-from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database.exchange import run_step
@@ -31,6 +30,7 @@ from cluster_cli.control.database.questions import collect_outcomes
 from cluster_cli.control.database.restored_position import RestoredPosition
 from cluster_cli.services.database.group_replication_status import is_healthy_member
 from cluster_cli.services.database.sql import PURGED_GTIDS_COMMAND
+from cluster_cli.services.database.status_rows import ServerRow
 from cluster_node.mysql.group import ONLINE, RECOVERING
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
@@ -184,7 +184,7 @@ def start_node(live: LiveDatabase, node: str) -> None:
         time.sleep(POLL_SECONDS)
 
 
-def join_progress(row: Mapping[str, Any], nodes: Nodes, node: str) -> str:
+def join_progress(row: ServerRow, nodes: Nodes, node: str) -> str:
     """Return the progress of a joining node as text."""
     if not row["state"]:
         return "its server is starting"

@@ -2,7 +2,6 @@
 
 import time
 from collections.abc import Mapping
-from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database.group_replication.nodes import (
@@ -17,6 +16,7 @@ from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Outage
 from cluster_cli.control.database.plan import Plan, refusal_error
 from cluster_cli.services.database.group_replication_status import is_healthy_member, is_primary
+from cluster_cli.services.database.status_rows import ServerRow
 from cluster_node.mysql.group import DELETE_RELAY_LOG, OFFLINE, RECEIVED_GTIDS_QUERY
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
@@ -55,14 +55,14 @@ def plan_recovery(live: LiveDatabase, outage: Outage, excluded: tuple[str, ...])
     )
 
 
-def find_complete_node(included: Mapping[str, Mapping[str, Any]]) -> str:
+def find_complete_node(included: Mapping[str, ServerRow]) -> str:
     """Return the first node that has the transactions of all these nodes; empty if there is none."""
     all_gtids = union(GtidSet.parse(row["has"]) for row in included.values())
     return next((name for name, row in included.items() if all_gtids <= GtidSet.parse(row["has"])), "")
 
 
 def describe_loss(
-    nodes: Mapping[str, Mapping[str, Any]], included: Mapping[str, Mapping[str, Any]], excluded: tuple[str, ...]
+    nodes: Mapping[str, ServerRow], included: Mapping[str, ServerRow], excluded: tuple[str, ...]
 ) -> str:
     """Return a sentence about the transactions that only the excluded nodes have; empty if there are none."""
     if not excluded:
@@ -117,7 +117,7 @@ def start_group(live: LiveDatabase, plan: Plan) -> list[str]:
     return responding
 
 
-def refuse_changed(nodes: Mapping[str, Mapping[str, Any]], plan: Plan) -> None:
+def refuse_changed(nodes: Mapping[str, ServerRow], plan: Plan) -> None:
     """Check that the plan's nodes are all offline, and that the chosen node still has all transactions.
 
     Raises ClusterError otherwise. The check is needed because the old group might have regained its majority and

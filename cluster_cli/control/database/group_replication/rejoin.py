@@ -3,8 +3,6 @@
 If the node has transactions that the group lacks, its data is first replaced by a copy from another node.
 """
 
-from typing import Any
-
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database.group_replication.nodes import (
     describe_nodes,
@@ -19,6 +17,7 @@ from cluster_cli.control.database.group_replication.nodes import (
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Comparison
 from cluster_cli.control.database.plan import Plan, refusal_error, refuse_unknown_nodes
+from cluster_cli.services.database.status_rows import ServerRow
 from cluster_cli.topology.databases import DATABASE_PORT
 from cluster_node.mysql.gtid_sets import GtidSet, union
 
@@ -105,12 +104,12 @@ def compare(live: LiveDatabase, node: str) -> Comparison:
     )
 
 
-def errant_transactions(nodes: dict[str, dict[str, Any]], node: str, online: list[str]) -> GtidSet:
+def errant_transactions(nodes: dict[str, ServerRow], node: str, online: list[str]) -> GtidSet:
     """Return the transactions that a node has and the group lacks."""
     return GtidSet.parse(nodes[node]["has"]) - transactions_of_others(nodes, node, online)
 
 
-def transactions_of_others(nodes: dict[str, dict[str, Any]], node: str, online: list[str]) -> GtidSet:
+def transactions_of_others(nodes: dict[str, ServerRow], node: str, online: list[str]) -> GtidSet:
     """Return the transactions of the other members."""
     return union(GtidSet.parse(nodes[name]["has"] or "") for name in online if name != node)
 

@@ -5,8 +5,7 @@ from typing import Any
 import pytest
 
 from cluster_cli.render.load import parse
-from cluster_cli.services.caches.problems import problems
-from cluster_cli.services.caches.status import describe_cache, rows
+from cluster_cli.services.caches.status import STATUS, describe_cache, rows
 
 TOPOLOGY = parse("""
 name: shop
@@ -15,6 +14,10 @@ nodes: {c1: {address: 10.0.0.11}, c2: {address: 10.0.0.12}, c3: {address: 10.0.0
 caches: {sessions: {nodes: [c1, c2, c3]}}
 """)
 SENTINEL = {"primary": "c2", "majority": True}
+
+
+def problems(status: Any) -> Any:
+    return STATUS.problems(TOPOLOGY, status)
 
 
 def server(*, primary: bool = False, linked: bool = True) -> dict[str, Any]:
