@@ -79,6 +79,7 @@ def lab_subnets() -> list[tuple[IPv4Network, str]]:
     """Return the subnets of all labs in the repository, and the files that name them."""
     paths = [*ROOT.glob("inventories/*/topology.yml"), *ROOT.glob("molecule/*/topology.yml")]
     paths += [*ROOT.glob("tests/*/*.py"), *ROOT.glob("tests/e2e/support/*.*")]
+    paths += ROOT.glob("tests/conformance/examples/*.yml")
     files = {path: path.read_text() for path in paths if path.parent != HERE}
     return [
         (IPv4Network(subnet), str(path.relative_to(ROOT)))

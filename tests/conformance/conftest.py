@@ -1,0 +1,58 @@
+"""Run each step for each service of an example. Only one lab exists at a time."""
+
+from collections.abc import Iterator
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+from tests.e2e.conftest import lab_folder, no_abandoned_labs, own_places, pytest_runtest_logreport  # noqa: F401
+
+from .examples import Example, examples
+from .lab import Lab, running
+from .subject import Subject
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--example", action="append", choices=list(examples()), help="default: all examples")
+
+
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    chosen = [examples()[name] for name in metafunc.config.getoption("example") or examples()]
+    subjects = [Subject(example, service) for example in chosen for service in example.services]
+    metafunc.parametrize("subject", subjects, ids=str)
+
+
+def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
+    """Finish one example before the next. Its steps stay in the order in which they are written."""
+    own = [item for item in items if item.path.parent == Path(__file__).parent]
+    others = [item for item in items if item not in own]
+    items[:] = [*others, *sorted(own, key=lambda item: item.callspec.params["subject"].example.name)]
+
+
+class Labs(ExitStack):
+    """Provides the lab of the current example."""
+
+    example: Example | None = None
+    lab: Lab | None = None
+
+    def of(self, example: Example, root: Path) -> Lab:
+        """Return the lab of an example. For a new example, remove the previous lab first."""
+        if example != self.example:
+            self.close()
+            self.example, self.lab = example, None
+            self.lab = self.enter_context(running(example, lab_folder(root / example.name)))
+        if self.lab is None:
+            pytest.fail(f"the example {example.name} could not be set up; see the first error", pytrace=False)
+        return self.lab
+
+
+@pytest.fixture(scope="session")
+def labs() -> Iterator[Labs]:
+    with Labs() as provider:
+        yield provider
+
+
+@pytest.fixture
+def lab(labs: Labs, subject: Subject, tmp_path_factory: pytest.TempPathFactory) -> Lab:
+    return labs.of(subject.example, tmp_path_factory.getbasetemp())

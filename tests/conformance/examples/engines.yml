@@ -1,0 +1,24 @@
+# The other engines, on Debian 13: nginx as the load balancer, Apache, and Valkey.
+# Services: web load_balancer keepalived caches
+name: c-engines
+provider: podman
+lab: {release: trixie}
+network: {subnet: 10.89.231.0/24}
+
+nodes:
+  n[1:3]: {}
+
+load_balancers:
+  edge:
+    engine: nginx
+    nodes: [n1, n2]
+    vrrp: {advert_interval: 500ms}
+    virtual_ips: [{address: 10.89.231.100, prefer: n1}]
+    frontends: {shop: {bind: 80, backend: shop}}
+    backends: {shop: {nodes: [n1, n3], port: 8080}}
+
+web:
+  shop: {nodes: [n1, n3], engine: apache, port: 8080}
+
+caches:
+  sessions: {engine: valkey, nodes: [n1, n2, n3], memory: 64m, accounts: {shop: {}}}

@@ -1,0 +1,1 @@
+../../../../molecule/grafana/package.sh

@@ -1,0 +1,1 @@
+../../../../molecule/grafana/stand_in.py

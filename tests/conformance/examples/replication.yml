@@ -1,0 +1,37 @@
+# A MariaDB primary with a replica, a standby and a spare node. It is backed up and monitored.
+# Services: database backup standby monitoring grafana
+name: c-replication
+provider: podman
+network: {subnet: 10.89.224.0/24}
+
+nodes:
+  n[1:4]: {}
+
+load_balancers:
+  edge:
+    nodes: [n4]
+    frontends: {shop: {bind: 80, backend: shop}} # for the blackbox exporter
+    backends: {shop: {nodes: [n4], port: 8080}}
+
+web:
+  shop: {nodes: [n4], port: 8080}
+
+databases:
+  main:
+    mode: replication
+    nodes: [n1, n2]
+    standby: {n3: 0s}
+    spares: [n4]
+    through: edge
+    schemas: [shop]
+    settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
+
+backup:
+  nodes: [n3]
+  files:
+    hosts: {nodes: [n1], paths: [/etc/hosts]}
+
+monitoring: {nodes: [n1, n4], interval: 5s, grafana: {nodes: [n1]}}
+
+playbooks:
+  package: {file: files/grafana.yml, before: grafana}

@@ -1,0 +1,28 @@
+# A database at two distant sites, and a witness at a third.
+# Services: distance sites database
+name: c-sites
+provider: podman
+lab: {distance: {round_trip: 10ms}}
+network: {subnet: 10.89.230.0/24}
+
+nodes:
+  east[1:2]: {site: east}
+  west[1:2]: {site: west}
+  witness1: {site: north}
+
+load_balancers:
+  east: {nodes: [east2]}
+  west: {nodes: [west2]}
+
+databases:
+  main:
+    mode: replication
+    nodes: [east1, east2]
+    through: east
+    ports: {write: 3316, read: 3317}
+    schemas: [shop]
+    settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
+  main-west:
+    second_site: {of: main, witness: witness1}
+    nodes: [west1, west2]
+    through: west

@@ -1,0 +1,135 @@
+"""The lab of an example. Its services share the slow actions: each is done once, and its result is kept."""
+
+import shutil
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, TypeVar
+
+import yaml
+
+from cluster_cli.contract.members import Members
+from cluster_cli.operations.drills.catalogue import Drill
+from cluster_cli.operations.drills.coverage import is_measured
+from tests.e2e.conftest import Stack, running_lab
+from tests.e2e.support.command import Done, cluster, wait_for
+from tests.figures import report
+
+from .data import DATA, Data
+from .examples import FOLDER, Example
+from .subject import Subject
+
+TIMEOUT = 1800  # seconds for a command
+SETTLE_SECONDS = 300
+FAULT_SECONDS = 20  # a drill fails unless another node takes over in this time
+# A drill must lose no write. The length of its outage is reported, and is not limited.
+OBJECTIVES = "slo: {outage: 5m, failed_requests: 100, lost_writes: 0}\n"
+MACHINE_SECTIONS = ("name", "provider", "lab", "network", "networks", "ssh", "nodes", "hardening")
+
+Result = TypeVar("Result")
+
+
+@dataclass
+class Lab:
+    """A running example."""
+
+    example: Example
+    stack: Stack
+    drills: list[dict[str, Any]] = field(default_factory=list)  # the results so far
+    _results: dict[str, Any] = field(default_factory=dict)
+
+    def run(self, *args: str) -> Done:
+        """Run a command that must succeed, with JSON output."""
+        done = cluster(*args, "-C", self.stack.folder, "-o", "json", timeout=TIMEOUT)
+        print(f"cluster {' '.join(args)}: exit {done.code} after {done.seconds:.0f} s", flush=True)
+        assert done.code == 0, done
+        return done
+
+    def once(self, key: str, action: Callable[[], Result]) -> Result:
+        """Return the result of an action, which runs only for the first caller. A failure is kept, too."""
+        if key not in self._results:
+            try:
+                self._results[key] = action()
+            except AssertionError as error:
+                self._results[key] = error
+        if isinstance(result := self._results[key], AssertionError):
+            raise result
+        return result
+
+    def settle(self) -> None:
+        """Wait until the cluster is healthy."""
+        self.stack.settle(SETTLE_SECONDS)
+
+    def assert_up_changes_nothing(self) -> None:
+        """Fail if `cluster up` finds anything to repair."""
+        done = self.run("up", "--no-verify")
+        assert done.json["changed"] == 0, done
+
+    def data(self, subject: Subject, group: Members) -> Data:
+        """Return the test value of a group."""
+        return DATA[subject.service.name](self.stack, group)
+
+    def write(self, data: Data, value: str) -> None:
+        """Write a value, and wait until all nodes have it."""
+        data.write(value)
+        self.expect(data, value)
+
+    def expect(self, data: Data, value: str) -> None:
+        """Wait until each node of a group has a value."""
+        for node in data.members.nodes:
+            description = f"{node} to have the value `{value}` of {data.members.title}"
+            wait_for(description, lambda node=node: value in data.read(node), SETTLE_SECONDS, every=1)
+
+    def lose_node(self, drill: Drill) -> dict[str, Any]:
+        """Return the result of a drill in which a target loses its active node, or else its first node.
+
+        An earlier drill counts if it hit the same node while it measured the clients of this target.
+        """
+        self.settle()
+        target = drill.target
+        node = target.active_node(self.stack.status()) or target.nodes[0]
+        for row in self.drills:
+            clients = [client["name"] for client in row["clients"]]
+            measured = is_measured(self.example.topology, target, clients, row["unmeasured"])
+            if row["drill"] == drill.name or (row["nodes"] == [node] and measured):
+                return row
+        self.drills.append(self._drill(drill, node))
+        self.assert_up_changes_nothing()
+        return self.drills[-1]
+
+    def _drill(self, drill: Drill, node: str) -> dict[str, Any]:
+        options = ["--node", node, "--seconds", str(FAULT_SECONDS), *(["--force"] if drill.needs_force else [])]
+        done = cluster("drill", drill.name, *options, "-C", self.stack.folder, "-o", "json", timeout=TIMEOUT)
+        print(f"cluster drill {drill.name} on {node}: exit {done.code} after {done.seconds:.0f} s", flush=True)
+        assert "drills" in done.json, done
+        [row] = done.json["drills"]
+        for client in row["clients"] if drill.survivable else ():
+            report(f"{self.example.name}: {drill.name}: outage of {client['name']}", client["outage"], "s")
+        return row
+
+    def replace(self, node: str) -> None:
+        """Give a node a new machine."""
+        self.settle()
+        before = self.stack.on(node, "cat /etc/machine-id")
+        self.run("node", "replace", node, "--yes")
+        assert self.stack.on(node, "cat /etc/machine-id") != before
+        self.settle()
+        self.assert_up_changes_nothing()
+
+    def remove_services(self) -> None:
+        """Take the sections of all services out of the topology, and apply it."""
+        self.settle()
+        path = self.stack.folder / "topology.yml"
+        sections = yaml.safe_load(path.read_text())
+        path.write_text(yaml.safe_dump({key: sections[key] for key in MACHINE_SECTIONS if key in sections}))
+        self.run("up", "--yes")
+
+
+@contextmanager
+def running(example: Example, folder: Path) -> Iterator[Lab]:
+    """Set up an example in a directory, and remove its lab at the end."""
+    shutil.copytree(FOLDER / "files", folder / "files", dirs_exist_ok=True)
+    with running_lab(folder, example.path.read_text() + OBJECTIVES) as stack:
+        report(f"{example.name}: first `up`", stack.first.seconds, "s")
+        yield Lab(example, stack)
