@@ -1,8 +1,12 @@
-"""Define the events of a run as plain values. Listeners display the events or write them to a journal."""
+"""Define the events of runs and operations as plain values, which can be written as JSON.
 
-from collections.abc import Callable
+An `Event` belongs to a run, and is written to the run's journal. An operation can consist of several runs. Its
+caller receives their events, and the other kinds of `OperationEvent` between them (see caller.py).
+"""
+
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Literal
+from typing import Any, Literal
 
 TaskStatus = Literal["ok", "changed", "failed", "unreachable", "skipped"]
 
@@ -126,7 +130,107 @@ class RunEnded:
     summary: dict[str, object] = field(default_factory=dict)
 
 
+@dataclass(frozen=True)
+class TimingRow:
+    """A row of the timing table, which shows how long a run's stages and slowest tasks took.
+
+    Attributes:
+        seconds: The wall time of the stage or task.
+        share: That time as a fraction of the whole run, from 0 to 1.
+    """
+
+    kind: Literal["stage", "task"]
+    stage: str
+    name: str
+    seconds: float
+    share: float
+
+
+@dataclass(frozen=True)
+class RunSummary:
+    """The result of `up` or `verify`.
+
+    Attributes:
+        cluster: The name for the cluster in suggested commands.
+        errors: One message for each failure.
+        timings: Where the time went; empty if nothing was changed.
+        endpoints: One line for each address that clients connect to; empty unless `up` succeeded.
+        document: The JSON document for scripts (docs/reference/up-json.md).
+    """
+
+    cluster: str
+    code: int
+    checks: Sequence[TestEnded]
+    errors: Sequence[str]
+    timings: Sequence[TimingRow]
+    endpoints: Sequence[str]
+    document: Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Notice:
+    """A message for the user."""
+
+    text: str
+
+
+@dataclass(frozen=True)
+class NodeStep:
+    """The change of a node reached a new step, `seconds` after the operation began."""
+
+    seconds: float
+    node: str
+    text: str
+
+
+@dataclass(frozen=True)
+class NodeWait:
+    """A progress message of a long step that is not part of a run. `text` can be raw output from the node."""
+
+    node: str
+    text: str
+
+
+@dataclass(frozen=True)
+class StepFailed:
+    """A step of an operation failed, with one message for each failure."""
+
+    errors: Sequence[str]
+
+
+@dataclass(frozen=True)
+class TopologyEdited:
+    """An operation changes these lines of the topology file, or would change them in a dry run."""
+
+    diff: str
+
+
+@dataclass(frozen=True)
+class TopologyApplied:
+    """An operation applied the topology. Unless `is_last` is set, it will apply the topology again."""
+
+    summary: RunSummary
+    is_last: bool
+
+
+@dataclass(frozen=True)
+class Uninstalled:
+    """What the uninstallation restored, removed and kept on a node.
+
+    Attributes:
+        back: The systemd units that are running again with their configuration from before the installation.
+        removed: How many packages and files were removed.
+        left: The items that were kept, each with the reason.
+    """
+
+    node: str
+    back: Sequence[str]
+    removed: Mapping[str, int]
+    left: Sequence[str]
+
+
 Event = RunStarted | StageStarted | Step | TaskStarted | TaskEnded | StageEnded | TestEnded | RunEnded
+OperationEvent = Event | Notice | NodeStep | NodeWait | StepFailed | TopologyEdited | TopologyApplied | Uninstalled
 Listener = Callable[[Event], None]
 
 

@@ -79,8 +79,8 @@ def command(
 
 def confirm_replacement(path: Path) -> None:
     """Ask whether to replace a topology. Raises ClusterError if the user does not agree, or cannot be asked."""
-    from cluster_cli.base.confirmation import ask
     from cluster_cli.base.errors import ClusterError, Exit
+    from cluster_cli.commands.show.questions import ask
 
     if (ask(f"{path} already exists; type yes to replace it") or "").lower() not in ("y", "yes"):
         raise ClusterError(

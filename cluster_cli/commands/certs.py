@@ -98,12 +98,12 @@ def renew(
     cluster certs renew -C shop                              renew all certificates that are due
     cluster certs renew edge-secure -n lb1 -C shop           renew one certificate on one node now
     """
-    from cluster_cli.commands.show.run import show_outcome
+    from cluster_cli.commands.show.run import show_summary
     from cluster_cli.operations.renewal import certificate_stages, refuse_unknown_certificates
     from cluster_cli.operations.renewal import renew as renew_them
     from cluster_cli.operations.up import CONTACT, VERIFY
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.outcome import write_report
+    from cluster_cli.runs.outcome import report_outcome
     from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
@@ -115,8 +115,8 @@ def renew(
     with record_run(workspace, "certs-renew", stage_names, arguments=arguments, plain=plain) as run:
         outcome = renew_them(run, nodes=nodes, names=names, force=force or bool(names))
         run.code = outcome.code
-    report = write_report(workspace, run.folder)
-    show_outcome(workspace, run.folder, outcome, report, as_json=output == "json")
+    summary = report_outcome(workspace, run.folder, outcome)
+    show_summary(summary, as_json=output == "json")
     context.exit(int(outcome.code))
 
 

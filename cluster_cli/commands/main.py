@@ -5,6 +5,7 @@ import importlib
 import io
 import json
 import os
+import shlex
 import sys
 from dataclasses import dataclass
 
@@ -12,17 +13,18 @@ import click
 
 from cluster_cli import __version__
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.given_command import remember_command
 from cluster_cli.commands.closed_pipe import ignore_closed_stdout
 from cluster_cli.commands.colour import paint
 from cluster_cli.commands.corrected_line import corrected_line
 from cluster_cli.commands.suggestions import add_cluster_option
 from cluster_cli.commands.verbs import GROUPS, VERBS
 
+COMMAND_KEY = f"{__name__}.command"  # in `context.meta`: the command line as the user gave it
+
 
 @dataclass
 class Session:
-    """The options of one invocation that affect how errors are printed.
+    """The options of one invocation that affect how events and errors are printed.
 
     Attributes:
         cluster: The cluster as the user named it; empty if it is the default cluster.
@@ -56,7 +58,7 @@ class Commands(click.Group):
                 )
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        remember_command(ctx, args)
+        ctx.meta[COMMAND_KEY] = shlex.join(["cluster", *args])
         return super().parse_args(ctx, args)
 
     def invoke(self, ctx: click.Context) -> object:
@@ -80,8 +82,8 @@ class Commands(click.Group):
 @click.command(cls=Commands, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100})
 @click.version_option(__version__, prog_name="cluster")
 @click.option("--debug", is_flag=True, help="Show tracebacks, and keep Ansible's output in the run's directory.")
-@click.pass_obj
-def cluster(session: Session, debug: bool) -> None:
+@click.pass_context
+def cluster(context: click.Context, debug: bool) -> None:
     """Set up and maintain a high-availability cluster from one topology file.
 
     CLUSTER is a topology file, or a directory that contains a topology.yml.
@@ -99,7 +101,12 @@ def cluster(session: Session, debug: bool) -> None:
       cluster status shop                 show its state
       cluster down shop                   remove it
     """
-    session.debug = debug
+    from cluster_cli.base.caller import Caller, called_by
+    from cluster_cli.commands.show.terminal import Terminal
+
+    context.obj.debug = debug
+    terminal = Terminal(context.obj)
+    context.with_resource(called_by(Caller(terminal, terminal.ask, context.meta[COMMAND_KEY])))
 
 
 def main(arguments: list[str] | None = None) -> None:

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import click
 
@@ -17,6 +17,10 @@ from cluster_cli.commands.options import (
     yes_option,
 )
 
+if TYPE_CHECKING:
+    from cluster_cli.operations.rolling.changes import Options, Result
+
+Request = TypeVar("Request", bound="Options")
 Function = TypeVar("Function", bound=Callable[..., Any])
 nodes_argument = click.argument("nodes", nargs=-1, required=True, metavar="NODE...", shell_complete=node_names)
 
@@ -36,6 +40,17 @@ def change_options(function: Function) -> Function:
     for option in (output_option, plain_option, yes_option, apply_option, dry_run_option, cluster_option):
         function = option(function)
     return function
+
+
+def run_change(
+    operation: "Callable[[Request], Result]", kind: type[Request], /, output: str, **options: Any
+) -> None:
+    """Run an operation with a request of this kind, print its result, and exit."""
+    from cluster_cli.commands.show.node_changes import show_result
+
+    context = click.get_current_context()
+    request = kind(**options, debug=context.obj.debug)
+    context.exit(show_result(request, operation(request), output))
 
 
 @click.group(name="node", short_help="Add, remove, replace and drain nodes.")
@@ -61,8 +76,7 @@ def command() -> None:
 @command.command(short_help="Stop sending new requests to nodes.")
 @nodes_argument
 @change_options
-@click.pass_context
-def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
+def drain(**options: Any) -> None:
     """Stop sending new requests to NODE, for example to repair it. Its load balancing weight is kept.
 
     Requests in progress are completed. Clients that have a sticky session on
@@ -82,22 +96,19 @@ def drain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> 
     cluster node drain web1 && cluster ssh web1 -- sudo reboot
     cluster node undrain web1
     """
-    from cluster_cli.commands.node_changes import Options
-    from cluster_cli.commands.node_drain import set_drained
+    from cluster_cli.operations.rolling.drain import Drain, set_drained
 
-    context.exit(set_drained(nodes, Options.from_context(context, options), drained=True))
+    run_change(set_drained, Drain, drained=True, **options)
 
 
 @command.command(short_help="Let drained nodes serve clients again.")
 @nodes_argument
 @change_options
-@click.pass_context
-def undrain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
+def undrain(**options: Any) -> None:
     """Undo `cluster node drain`: let NODE serve clients again, with its previous load balancing weight."""
-    from cluster_cli.commands.node_changes import Options
-    from cluster_cli.commands.node_drain import set_drained
+    from cluster_cli.operations.rolling.drain import Drain, set_drained
 
-    context.exit(set_drained(nodes, Options.from_context(context, options), drained=False))
+    run_change(set_drained, Drain, drained=False, **options)
 
 
 @command.command(short_help="Add nodes, optionally with the services of an existing node.")
@@ -127,17 +138,7 @@ def undrain(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -
     "in that file. Without NODE, all machines that are not in the topology yet are added.",
 )
 @change_options
-@click.pass_context
-def add(
-    context: click.Context,
-    /,
-    nodes: tuple[str, ...],
-    like: str | None,
-    address: str | None,
-    site: str | None,
-    inventory: Path | None,
-    **options: Any,
-) -> None:
+def add(**options: Any) -> None:
     """Add NODE to the cluster. In a lab, its container is created.
 
     With --like, the new node gets the services and settings of an existing
@@ -153,25 +154,19 @@ def add(
     cluster node add spare1 --address 10.0.0.40 --site dc2         without services
     cluster node add --inventory terraform.tfstate --like web3     all new machines in a Terraform state
     """
-    from cluster_cli.commands.node_changes import Options, add_nodes
+    from cluster_cli.operations.rolling.adding import Addition, add_nodes
 
-    if inventory:
-        from cluster_cli.commands.listed_nodes import add_listed_nodes
-
-        if address:
-            raise click.UsageError("the addresses come from --inventory; remove --address")
-        context.exit(add_listed_nodes(inventory, nodes, like, site, Options.from_context(context, options)))
-    if not nodes:
+    if options["inventory"] and options["address"]:
+        raise click.UsageError("the addresses come from --inventory; remove --address")
+    if not (options["inventory"] or options["nodes"]):
         raise click.UsageError("Missing argument 'NODE...'.")
-    settings = {key: value for key, value in (("address", address), ("site", site)) if value}
-    context.exit(add_nodes(nodes, like, settings, Options.from_context(context, options)))
+    run_change(add_nodes, Addition, **options)
 
 
 @command.command(short_help="Remove nodes from all their services and from the cluster.")
 @nodes_argument
 @change_options
-@click.pass_context
-def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) -> None:
+def remove(**options: Any) -> None:
     """Remove NODE from the topology. You must type its name to confirm.
 
     In a lab (a cluster of containers), the other nodes first take over NODE's
@@ -196,10 +191,9 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
     cluster node remove web3
     cluster node remove db4 db5 -y         remove two nodes, so that an odd number remains
     """
-    from cluster_cli.commands.node_changes import Options
-    from cluster_cli.commands.node_removal import remove_nodes
+    from cluster_cli.operations.rolling.removal import Removal, remove_nodes
 
-    context.exit(remove_nodes(nodes, Options.from_context(context, options)))
+    run_change(remove_nodes, Removal, **options)
 
 
 @command.command(short_help="Give a node a new machine.")
@@ -223,16 +217,7 @@ def remove(context: click.Context, /, nodes: tuple[str, ...], **options: Any) ->
 @yes_option
 @plain_option
 @output_option
-@click.pass_context
-def replace(
-    context: click.Context,
-    /,
-    node: str,
-    address: str | None,
-    host: str | None,
-    release: str | None,
-    **options: Any,
-) -> None:
+def replace(address: str | None, host: str | None, release: str | None, **options: Any) -> None:
     """Replace the machine of NODE with a newly installed one. The node keeps its name and services.
 
     First the other nodes take over: the load balancers stop using NODE, and
@@ -262,9 +247,8 @@ def replace(
     cluster node replace web1 --address 10.0.0.31    another machine
     cluster node replace web1 --release trixie       in a lab, with Debian 13
     """
-    from cluster_cli.commands.node_changes import Options
-    from cluster_cli.commands.node_replacement import replace_node
+    from cluster_cli.operations.rolling.replacement import Replacement, replace_node
 
     values = {"address": address, "host": host, "release": release}
     settings = {key: value for key, value in values.items() if value}
-    context.exit(replace_node(node, settings, Options.from_context(context, {**options, "applying": True})))
+    run_change(replace_node, Replacement, settings=settings, **options)

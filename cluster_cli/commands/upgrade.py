@@ -1,5 +1,6 @@
 """Define the command `cluster upgrade`."""
 
+from dataclasses import asdict
 from typing import Any
 
 import click
@@ -30,7 +31,7 @@ from cluster_cli.commands.options import (
 @plain_option
 @output_option
 @click.pass_context
-def command(context: click.Context, /, **options: Any) -> None:
+def command(context: click.Context, /, output: str, **options: Any) -> None:
     """Install security updates, named packages or a new Debian release, while the cluster stays in service.
 
     First, the command shows the plan: the current and new versions, the order of the
@@ -60,6 +61,15 @@ def command(context: click.Context, /, **options: Any) -> None:
     cluster upgrade --all -n web1          all updates, on one node
     cluster upgrade --release trixie       from Debian 12 to Debian 13
     """
-    from cluster_cli.commands.upgrade_steps import Request, upgrade
+    from cluster_cli.commands.show.node_changes import show_json, show_next_command
+    from cluster_cli.operations.rolling.upgrade import Upgrade, upgrade
 
-    context.exit(upgrade(Request.from_context(context, options)))
+    request = Upgrade(**options, debug=context.obj.debug)
+    if sum(map(bool, (request.packages, request.everything, request.release))) > 1:
+        raise click.UsageError("use only one of PACKAGE, --all and --release", context)
+    result = upgrade(request)
+    if output == "json":
+        plan = asdict(result.plan)
+        show_json({"verb": "upgrade", **plan, "timeline": result.timeline, "code": 0, "reboots": result.reboots})
+    elif result.plan.nodes:
+        show_next_command(request, "verify")

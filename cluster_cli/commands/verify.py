@@ -58,11 +58,11 @@ def command(
     import shutil
 
     from cluster_cli.base.errors import ClusterError, Exit
-    from cluster_cli.commands.show.run import show_outcome
+    from cluster_cli.commands.show.run import show_summary
     from cluster_cli.operations.up import VERIFY, verify_run
     from cluster_cli.providers.containers.workspace_lab import is_down
     from cluster_cli.render.workspace import Workspace, short_path
-    from cluster_cli.runs.outcome import Outcome, write_report
+    from cluster_cli.runs.outcome import Outcome, report_outcome
     from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
@@ -87,6 +87,6 @@ def command(
         run.code = outcome.code
     if junit:
         shutil.copyfile(run.folder.path / "junit.xml", junit)
-    report = write_report(workspace, run.folder)
-    show_outcome(workspace, run.folder, outcome, report, as_json=output == "json", detail=detail, show_checks=True)
+    summary = report_outcome(workspace, run.folder, outcome)
+    show_summary(summary, as_json=output == "json", detail=detail, show_checks=True)
     context.exit(int(outcome.code))

@@ -1,10 +1,9 @@
 """Remove a lab (a cluster of containers), or uninstall a cluster from real machines (`provider: existing`)."""
 
 import json
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Sequence
 
-from cluster_cli.base.events import Event, TaskEnded, fan_out
+from cluster_cli.base.events import Event, TaskEnded, Uninstalled, fan_out
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.nodes.lock.nodes import refuse_busy
@@ -28,23 +27,7 @@ def remove_lab(workspace: Workspace, notify: Callable[[str, str], None]) -> list
     return removed
 
 
-@dataclass(frozen=True)
-class UninstallReport:
-    """What the uninstallation restored, removed and kept on a node.
-
-    Attributes:
-        back: The systemd units that are running again with their configuration from before the installation.
-        removed: How many packages and files were removed.
-        left: The items that were kept, each with the reason.
-    """
-
-    node: str
-    back: Sequence[str]
-    removed: Mapping[str, int]
-    left: Sequence[str]
-
-
-def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, list[UninstallReport]]:
+def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, list[Uninstalled]]:
     """Undo all recorded changes on `nodes`, by default on all nodes. The outcome lists the unreachable nodes.
 
     A node may have run other services before the cluster was installed on it. Those earlier services are started
@@ -54,7 +37,7 @@ def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, 
 
     def collect_report(event: Event) -> None:
         if isinstance(event, TaskEnded) and event.stage == REMOVE_STAGE.name and event.diff:
-            reports.append(UninstallReport(event.node, **json.loads(event.diff)))
+            reports.append(Uninstalled(event.node, **json.loads(event.diff)))
 
     reachable = contact_all(run, outcome, nodes)
     inventory = run.workspace.render()

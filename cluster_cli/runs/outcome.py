@@ -7,15 +7,16 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.events import TaskEnded
+from cluster_cli.base.events import RunSummary, TaskEnded
 from cluster_cli.base.files import write_private
 from cluster_cli.render.picture import build_picture, endpoints
 from cluster_cli.render.stages import COORDINATED_STAGES
-from cluster_cli.render.workspace import Workspace
+from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs import report
 from cluster_cli.runs.history import chain
 from cluster_cli.runs.history.journal import Record, read
 from cluster_cli.runs.history.rundir import RunDir
+from cluster_cli.runs.history.timing import timing_rows
 from cluster_cli.runs.report.causes import Finding, describe_consequences, group_by_cause
 from cluster_cli.runs.runner import ConvergeResult
 from cluster_cli.runs.verify import VerifyResult
@@ -48,6 +49,29 @@ class Outcome:
     def done(self) -> bool:
         """Whether the run finished on all nodes. This can be true after a failure in a stage with `may_fail`."""
         return not (self.converged.stopped or self.unreachable or self.converged.unreachable)
+
+
+def report_outcome(workspace: Workspace, run: RunDir, outcome: Outcome) -> RunSummary:
+    """Write the run's report, and return the summary for the caller."""
+    report_path, cluster = write_report(workspace, run), short_path(workspace)
+    records = list(read(run.journal))
+    return RunSummary(
+        cluster,
+        int(outcome.code),
+        checks=outcome.verified.results if outcome.verified else (),
+        errors=[str(error) for error in collect_errors(outcome, run, cluster)],
+        timings=timing_rows(records) if outcome.converged.changed else (),
+        endpoints=endpoint_lines(workspace) if outcome.code == Exit.OK and run.verb == "up" else (),
+        document=json_summary(outcome, records, report_path),
+    )
+
+
+def endpoint_lines(workspace: Workspace) -> list[str]:
+    """Return the addresses that clients connect to, each with the nodes that serve it."""
+    return [
+        f"{row.name}: {row.url}{', TLS only' if row.tls_only else ''}  (served by {', '.join(row.served_by)})"
+        for row in endpoints(workspace.topology, workspace.inventory)
+    ]
 
 
 def json_summary(outcome: Outcome, records: Sequence[Record], report_path: Path) -> dict[str, Any]:

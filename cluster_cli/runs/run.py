@@ -8,13 +8,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from time import monotonic
 
-import click
-
+from cluster_cli.base.caller import current_caller, tell
 from cluster_cli.base.current_user import current_session
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Event, Listener, RunEnded, RunStarted, StageEnded, StageStarted, Step, fan_out
 from cluster_cli.base.files import write_private
-from cluster_cli.base.given_command import given_command
 from cluster_cli.nodes import sessions, ssh
 from cluster_cli.nodes.contact import Contact
 from cluster_cli.nodes.lock.lease import LEASE_FILE, Lease, control_id
@@ -177,13 +175,13 @@ def record_run(
 
 @contextmanager
 def store_run_afterwards(workspace: Workspace) -> Iterator[None]:
-    """When the block ends, store the run's result on the monitoring nodes. Print a message if storing fails."""
+    """When the block ends, store the run's result on the monitoring nodes. Tell the user if storing fails."""
     try:
         yield
     finally:
         if not isinstance(sys.exception(), KeyboardInterrupt):  # after Ctrl-C, storing is left to the next run
             for node, reason in last_runs.store_on_nodes(workspace).items():
-                click.echo(f"{node or 'monitoring'}: this run was not recorded: {reason}", err=True)
+                tell(f"{node or 'monitoring'}: this run was not recorded: {reason}")
 
 
 @contextmanager
@@ -224,7 +222,7 @@ def record_in_history(
     facts = {
         "run": run,
         "verb": verb,
-        "command": given_command(),
+        "command": current_caller().command,
         **current_session(),
         "topology_sha256": workspace.sha256,
         "args": dict(arguments),

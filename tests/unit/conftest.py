@@ -6,11 +6,24 @@ other. It also removes Hypothesis's time limit for property tests.
 
 import gc
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
 from hypothesis import settings
+
+from cluster_cli.base.caller import Caller, called_by
+from tests.unit.fake_caller import FakeCaller
 
 sys.path.insert(0, str(Path(__file__).parents[2] / "cluster_cli" / "collections"))
 gc.set_threshold(100_000)  # as in `cluster`; frequent collections would take a tenth of the time
 settings.register_profile("patient", deadline=None)
 settings.load_profile("patient")
+
+
+@pytest.fixture
+def caller() -> Iterator[FakeCaller]:
+    """Receive the events and questions of the operations that the test calls."""
+    fake = FakeCaller()
+    with called_by(Caller(fake.events.append, fake.ask)):
+        yield fake

@@ -2,31 +2,21 @@
 
 import json
 from collections.abc import Sequence
-from pathlib import Path
 
 import click
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.events import TestEnded
+from cluster_cli.base.events import RunSummary, TestEnded, TimingRow
 from cluster_cli.commands.colour import paint
-from cluster_cli.render.picture import endpoints
-from cluster_cli.render.workspace import Workspace, short_path
-from cluster_cli.runs.history.journal import read
-from cluster_cli.runs.history.rundir import RunDir
-from cluster_cli.runs.history.timing import timing_rows, timing_table
-from cluster_cli.runs.outcome import Outcome, collect_errors, json_summary
 from cluster_cli.runs.progress import Detail
 
 MAX_ERRORS_SHOWN = 6
 
 
-def show_outcome(
-    workspace: Workspace,
-    run: RunDir,
-    outcome: Outcome,
-    report: Path,
+def show_summary(
+    summary: RunSummary,
     *,
-    as_json: bool,
+    as_json: bool = False,
     detail: Detail = None,
     show_checks: bool = False,
     lab_only: bool = False,
@@ -39,22 +29,22 @@ def show_outcome(
         lab_only: Whether the run only created the nodes of a lab, and set up no service.
     """
     quiet = detail == "quiet"
-    if outcome.verified and outcome.verified.results and show_checks and not quiet:
-        show_checks_table(outcome.verified.results)
-    show_notes(outcome.verified.results if outcome.verified else ())
-    show_errors(collect_errors(outcome, run, short_path(workspace)))
-    if outcome.converged.changed and detail == "verbose":
-        show_timings(run)
-    if outcome.code == Exit.OK and run.verb == "up" and not (quiet or lab_only):
-        show_endpoints(workspace)
-    if outcome.code != Exit.OK or not quiet:
-        click.echo(f"report: {report}", err=True)
+    if summary.checks and show_checks and not quiet:
+        show_checks_table(summary.checks)
+    show_notes(summary.checks)
+    show_errors(summary.errors)
+    if summary.timings and detail == "verbose":
+        show_timings(summary.timings)
+    for line in () if quiet or lab_only else summary.endpoints:
+        click.echo(line, err=True)
+    if summary.code != Exit.OK or not quiet:
+        click.echo(f"report: {summary.document['report']}", err=True)
     if as_json:
-        click.echo(json.dumps(json_summary(outcome, list(read(run.journal)), report), indent=1))
-    elif outcome.code == Exit.OK and not quiet:
-        click.echo(f"next: cluster {'up' if lab_only else 'status'} {short_path(workspace)}", err=True)
-    elif outcome.code == Exit.INTERRUPTED:
-        click.echo(f"interrupted; to continue: cluster up {short_path(workspace)}", err=True)
+        click.echo(json.dumps(summary.document, indent=1))
+    elif summary.code == Exit.OK and not quiet:
+        click.echo(f"next: cluster {'up' if lab_only else 'status'} {summary.cluster}", err=True)
+    elif summary.code == Exit.INTERRUPTED:
+        click.echo(f"interrupted; to continue: cluster up {summary.cluster}", err=True)
 
 
 def show_checks_table(results: Sequence[TestEnded]) -> None:
@@ -65,14 +55,16 @@ def show_checks_table(results: Sequence[TestEnded]) -> None:
     show(checks_table(results), stderr=True)
 
 
-def show_timings(run: RunDir) -> None:
+def show_timings(rows: Sequence[TimingRow]) -> None:
     """Print how long the stages and the slowest tasks took."""
     from rich.console import Console  # slow to import
 
-    Console(stderr=True).print(timing_table(timing_rows(list(read(run.journal)))))
+    from cluster_cli.commands.show.timings import timing_table
+
+    Console(stderr=True).print(timing_table(rows))
 
 
-def show_errors(errors_to_show: Sequence[ClusterError]) -> None:
+def show_errors(errors_to_show: Sequence[ClusterError | str]) -> None:
     """Print at most MAX_ERRORS_SHOWN errors, each with what failed, where, why, and the next step."""
     for error in errors_to_show[:MAX_ERRORS_SHOWN]:
         click.echo(paint("error: ", fg="red", bold=True) + str(error), err=True)
@@ -89,11 +81,3 @@ def show_notes(results: Sequence[TestEnded]) -> None:
     for text, names in nodes.items():
         suffix = f" ({', '.join(filter(None, names))})" if any(names) else ""
         click.echo(paint(f"note: {text}{suffix}", fg="yellow", bold=True), err=True)
-
-
-def show_endpoints(workspace: Workspace) -> None:
-    """Print the addresses that clients connect to."""
-    for endpoint in endpoints(workspace.topology, workspace.inventory):
-        nodes = ", ".join(endpoint.served_by)
-        tls_note = ", TLS only" if endpoint.tls_only else ""
-        click.echo(f"{endpoint.name}: {endpoint.url}{tls_note}  (served by {nodes})", err=True)

@@ -2,11 +2,11 @@
 
 import click
 
+from cluster_cli.base.events import Uninstalled
 from cluster_cli.commands.colour import paint
-from cluster_cli.operations.down import UninstallReport
 
 
-def show_undone(undone: UninstallReport) -> None:
+def show_undone(undone: Uninstalled) -> None:
     """Print what was restored on a node, what was removed, and what was kept and why."""
     click.echo(paint(undone.node, bold=True))
     if undone.back:

@@ -1,10 +1,11 @@
 """Check that the user agreed to replace services that are in use, and record this consent on the nodes."""
 
 import json
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from cluster_cli.base.caller import ask_consent
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
@@ -13,6 +14,7 @@ from cluster_cli.render.workspace import Workspace
 
 PROGRAM = Path(__file__).parent / "on_node" / "accept.py"
 OPTION = "--replace-services"
+HEADING = "Services in use that `up` will replace, stop or block:"
 
 
 @dataclass(frozen=True)
@@ -37,6 +39,14 @@ def listing(replaced: Sequence[ReplacedService]) -> str:
     return "\n         ".join("\n".join(map(str, replaced)).splitlines())
 
 
+def listed_lines(replaced: Sequence[ReplacedService]) -> Iterator[str]:
+    """Yield the lines that describe the services below HEADING."""
+    for service in replaced:
+        yield from (f"  {line}" for line in str(service).splitlines())
+        if service.refused:
+            yield "      `up` refuses to run until it is moved or stopped"
+
+
 class ServicesInUseError(ClusterError):
     """Services in use would be replaced without consent."""
 
@@ -51,6 +61,18 @@ class ServicesInUseError(ClusterError):
             code=Exit.SERVICES_IN_USE,
         )
         self.replaced = tuple(replaced)
+
+
+def ask_to_replace(error: ServicesInUseError) -> Consent:
+    """Return the user's consent to replace the services of `error`. Raises ClusterError without consent."""
+    question = "Replace these services? You can restore them with `cluster down`."
+    agreed = ask_consent(question, *listed_lines(error.replaced), heading=HEADING)
+    if agreed is None:
+        raise error
+    if not agreed:
+        hint = "to keep the services, follow the advice above, then run the same command again"
+        raise ClusterError("nothing was changed", hint=hint, code=error.code) from None
+    return Consent(shown=error.replaced)
 
 
 def require_consent(consent: Consent, replaced: Sequence[ReplacedService]) -> None:

@@ -1,32 +1,10 @@
 """Compute the duration of a run's stages and tasks, and estimate the duration of the next run."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Literal
 
+from cluster_cli.base.events import TimingRow
 from cluster_cli.runs.history.journal import Record
-
-if TYPE_CHECKING:
-    from rich.table import Table
-
-
-@dataclass(frozen=True)
-class TimingRow:
-    """A row of the timing table, which shows how long a run's stages and slowest tasks took.
-
-    Attributes:
-        seconds: The wall time of the stage or task.
-        share: That time as a fraction of the whole run, from 0 to 1.
-    """
-
-    kind: Literal["stage", "task"]
-    stage: str
-    name: str
-    seconds: float
-    share: float
 
 
 def duration_text(seconds: float) -> str:
@@ -72,30 +50,6 @@ def timing_rows(records: Sequence[Record], top: int = 5) -> list[TimingRow]:
         *(TimingRow("stage", name, name, seconds, seconds / total) for name, seconds in longest),
         *(TimingRow("task", stage, name, seconds, seconds / total) for (stage, name), seconds in tasks),
     ]
-
-
-def timing_table(rows: Sequence[TimingRow]) -> Table:
-    """Return the timing table, without the stages that were skipped."""
-    from rich.padding import Padding
-    from rich.table import Table
-    from rich.text import Text
-
-    table = Table(box=None, pad_edge=False, show_edge=False, header_style="bold")
-    table.add_column("where the time went", overflow="fold")
-    table.add_column("seconds", justify="right")
-    table.add_column("share", justify="right")
-    for row in rows:
-        figures = f"{row.seconds:.1f}", f"{row.share:.0%}"
-        if row.kind == "task":
-            table.add_row(Padding.indent(Text(_task_name(row)), 2), *figures, style="dim")
-        elif row.seconds:
-            table.add_row(Text(row.name), *figures)
-    return table
-
-
-def _task_name(row: TimingRow) -> str:
-    """Return the name of a task with its stage. Omit the stage if the task's role has the same name."""
-    return row.name if row.name.startswith(f"{row.stage} :") else f"{row.stage}  {row.name}"
 
 
 def estimate_stage_seconds(runs: Iterable[Iterable[Record]]) -> dict[str, float]:

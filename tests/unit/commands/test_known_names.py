@@ -4,8 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from cluster_cli.commands import up
+from cluster_cli.base.events import RunSummary
 from cluster_cli.commands.main import main
+from cluster_cli.operations.backups import lost_cluster
 from cluster_cli.runs.history import chain
 
 TOPOLOGY = "name: {}\nnetwork: {{subnet: 10.0.0.0/24}}\nnodes: {{{}: {{address: 10.0.0.1}}}}\n"
@@ -57,7 +58,8 @@ def test_a_lost_cluster_is_rebuilt_in_a_new_directory(
     args: list[str], known: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     known.unlink()
-    monkeypatch.setattr(up, "rebuild_cluster", lambda cluster, *_, **__: 0 if cluster == Path("shop") else 1)
+    summaries = {Path("shop"): RunSummary("shop", 0, (), (), (), (), {"report": ""})}
+    monkeypatch.setattr(lost_cluster, "rebuild_cluster", lambda cluster, _: summaries[cluster])
     assert run(capsys, "up", *args, "--restore-from", "/mnt/store")[0] == 0
 
 

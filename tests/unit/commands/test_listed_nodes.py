@@ -7,8 +7,8 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands import node_changes
 from cluster_cli.commands.main import Session, cluster
+from cluster_cli.operations.rolling import changes
 from cluster_cli.render.load import load
 
 TOPOLOGY = """\
@@ -87,7 +87,7 @@ def test_ssh_settings_that_the_inventory_lacks_are_copied_from_the_like_node(off
 def test_a_repeated_command_applies_the_topology(office: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert add(office).exit_code == 0
     applied = []
-    monkeypatch.setattr(node_changes, "apply_topology", lambda *call_args: applied.append(call_args))
+    monkeypatch.setattr(changes, "apply_topology", lambda *call_args: applied.append(call_args))
     args = ["node", "add", "--inventory", str(office / "hosts.ini"), "-C", str(office), "-o", "json"]
     result = CliRunner().invoke(cluster, args, obj=Session())
     assert (result.exit_code, len(applied), json.loads(result.stdout)["nodes"]) == (0, 1, [])

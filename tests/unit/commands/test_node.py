@@ -8,9 +8,9 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands import node_changes, node_drain, node_removal, node_traffic
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.operations import nodes_in_use
+from cluster_cli.operations.rolling import changes, drain, removal, traffic
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Outcome
@@ -104,8 +104,8 @@ def test_a_drain_changes_the_load_balancers_first(
         if fails:
             raise ClusterError("lb1: no certificate")
 
-    monkeypatch.setattr(node_traffic, "apply_unverified", apply_stages)
-    monkeypatch.setattr(node_drain, "apply_topology", lambda *_: steps.append("everything"))
+    monkeypatch.setattr(traffic, "apply_unverified", apply_stages)
+    monkeypatch.setattr(drain, "apply_topology", lambda *_: steps.append("everything"))
     result = run_node_command(tmp_path, "drain", "web2")
     assert steps == [(True, ["load_balancer", "keepalived"], ("lb1", "lb2")), "everything"]
     assert ("not drained yet: lb1: no certificate" if fails else "drained: web2") in result.stderr
@@ -119,7 +119,7 @@ def test_the_history_has_the_command_as_it_was_given(tmp_path: Path, monkeypatch
         with record_command(Workspace.open(tmp_path), "up", {}):
             pass
 
-    monkeypatch.setattr(node_drain, "apply_topology", apply)
+    monkeypatch.setattr(drain, "apply_topology", apply)
     run_node_command(tmp_path, "undrain", "web2", "--plain")
     listed = CliRunner().invoke(cluster, ["history", str(tmp_path), "-o", "json"], obj=Session())
     [run] = json.loads(listed.stdout)["runs"]
@@ -148,14 +148,12 @@ class Steps(list[str]):
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch, unreachable: tuple[str, ...] = ()) -> None:
         super().__init__()
-        monkeypatch.setattr(node_removal, "refuse_primaries", lambda *_, **__: None)
-        monkeypatch.setattr(
-            node_removal, "unreachable_machines", lambda *_: dict.fromkeys(unreachable, "no route")
-        )
-        monkeypatch.setattr(node_removal, "apply_topology", self.apply)
-        monkeypatch.setattr(node_removal, "uninstall", self.uninstall)
+        monkeypatch.setattr(removal, "refuse_primaries", lambda *_, **__: None)
+        monkeypatch.setattr(removal, "unreachable_machines", lambda *_: dict.fromkeys(unreachable, "no route"))
+        monkeypatch.setattr(removal, "apply_topology", self.apply)
+        monkeypatch.setattr(removal, "uninstall", self.uninstall)
 
-    def apply(self, options: node_changes.Options, *_: object, **request: Any) -> Outcome:
+    def apply(self, options: changes.Options, *_: object, **request: Any) -> Outcome:
         topology = parse((options.cluster / "topology.yml").read_text())
         state = (
             "listed" if "web3" in topology.web["shop"].nodes else "idle" if "web3" in topology.nodes else "gone"
@@ -201,14 +199,14 @@ def test_a_node_of_a_cache_stops_before_it_leaves_a_lab(tmp_path: Path, monkeypa
     """Otherwise, the node could become the primary, and `cluster up` would refuse to continue."""
     steps: list[bool] = []
 
-    def apply(options: node_changes.Options, *_: object, **__: object) -> Outcome:
+    def apply(options: changes.Options, *_: object, **__: object) -> Outcome:
         topology = parse((options.cluster / "topology.yml").read_text())
         steps.append("c4" in topology.nodes)
         assert "c4" not in topology.caches["sessions"].nodes
         return Outcome()
 
     Steps(monkeypatch)
-    monkeypatch.setattr(node_removal, "apply_topology", apply)
+    monkeypatch.setattr(removal, "apply_topology", apply)
     result = run_node_command(tmp_path, "remove", "c4", "-y", text=CACHE)
     assert result.exit_code == 0, result.output
     assert steps == [True, False]
@@ -231,15 +229,15 @@ def test_an_unreachable_machine_is_left_unchanged(tmp_path: Path, monkeypatch: p
 
 def test_an_interrupted_removal_continues(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     steps = Steps(monkeypatch)
-    monkeypatch.setattr(node_removal, "uninstall", lambda *_: False)
+    monkeypatch.setattr(removal, "uninstall", lambda *_: False)
     run_node_command(tmp_path, "remove", "web3", "-y", text=OFFICE)
     assert steps == ["up load_balancer: idle", "up : idle"]
     steps.clear()
-    monkeypatch.setattr(node_removal, "uninstall", steps.uninstall)
+    monkeypatch.setattr(removal, "uninstall", steps.uninstall)
     run_node_command(tmp_path, "remove", "web3", "-y")
     assert steps == ["up : idle", "uninstall web3", "up : gone"]
     assert 'there is no node "web3"' in error_message(run_node_command(tmp_path, "remove", "web3", "-y"))
-    monkeypatch.setattr(node_removal, "were_removed_earlier", lambda *_: True)
+    monkeypatch.setattr(removal, "were_removed_earlier", lambda *_: True)
     steps.clear()
     assert run_node_command(tmp_path, "remove", "web3", "-y").exit_code == 0
     assert steps == ["up : gone"]
@@ -279,7 +277,7 @@ def test_nodes_leave_a_cache_one_at_a_time(tmp_path: Path, monkeypatch: pytest.M
         return Outcome()
 
     Steps(monkeypatch)
-    monkeypatch.setattr(node_removal, "apply_topology", apply)
+    monkeypatch.setattr(removal, "apply_topology", apply)
     text = CACHE.replace("[1:4]", "[1:5]") + 'coordination: {locks: {nodes: ["c[1:5]"]}}\n'
     result = run_node_command(tmp_path, "remove", "c4", "c5", "-y", text=text)
     assert result.exit_code == 0, (result.output, result.exception)

@@ -8,11 +8,11 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import Exit
-from cluster_cli.commands import new_machine, node_changes, node_replacement
 from cluster_cli.commands.main import Session, cluster
-from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_turns import NodeChange
 from cluster_cli.nodes import contact, ssh
+from cluster_cli.operations.rolling import changes, new_machine, replacement
+from cluster_cli.operations.rolling.changes import Options
+from cluster_cli.operations.rolling.turns import NodeChange
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
 from tests.unit.operations.upgrade.three_tier import document
@@ -28,7 +28,7 @@ OLD_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOldOldOldOldOldOldOldOldOldOldOl
 def turns(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Record the nodes that would be replaced. db3 is down."""
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
-    monkeypatch.setattr(node_replacement, "gather", lambda *_: document("db3"))
+    monkeypatch.setattr(replacement, "gather", lambda *_: document("db3"))
     monkeypatch.setattr(new_machine, "build_images", lambda *_: None)
     monkeypatch.setattr(ssh, "run", lambda host, *_, **__: ssh.CommandResult(host.name, 0, "", ""))
     monkeypatch.setattr(ssh, "close_all", lambda _: None)
@@ -37,7 +37,7 @@ def turns(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
     def take(turns: list[NodeChange], *_: object) -> None:
         nodes.extend(turn.node for turn in turns)
 
-    monkeypatch.setattr(node_replacement, "change_nodes", take)
+    monkeypatch.setattr(replacement, "change_nodes", take)
     return nodes
 
 
@@ -142,16 +142,14 @@ def test_the_old_machine_gives_up_its_services_first(
 
         return record
 
-    monkeypatch.setattr(
-        node_replacement, "unreachable_machines", lambda *_: {"web1": "no route"} if silent else {}
-    )
-    monkeypatch.setattr(node_replacement, "uninstall", step("uninstall"))
-    monkeypatch.setattr(node_replacement, "apply_unverified", step("apply"))
-    monkeypatch.setattr(node_replacement.system_tables, "upgrade_system_tables", lambda *_: None)
-    options = Options(tmp_path, dry=False, applying=True, yes=True, plain=True, output="table", debug=False)
-    result = node_changes.Result("replace", ["web1"])
+    monkeypatch.setattr(replacement, "unreachable_machines", lambda *_: {"web1": "no route"} if silent else {})
+    monkeypatch.setattr(replacement, "uninstall", step("uninstall"))
+    monkeypatch.setattr(replacement, "apply_unverified", step("apply"))
+    monkeypatch.setattr(replacement.system_tables, "upgrade_system_tables", lambda *_: None)
+    options = Options(cluster=tmp_path, yes=True)
+    result = changes.Result("replace", ["web1"])
     settings = {"address": "10.89.44.31", "host_key": NEW_KEY}
-    turn = node_replacement.replacement_change("web1", settings, options, result)
+    turn = replacement.replacement_change("web1", settings, options, result)
     turn.action(Workspace.open(tmp_path))
     assert steps == [*([] if silent else ["uninstall at 10.89.44.13"]), "apply at 10.89.44.31"]
     assert (host_key_of(tmp_path), list(result.remaining)) == (NEW_KEY, ["web1"] if silent else [])
@@ -163,15 +161,15 @@ def test_the_old_machine_gives_up_its_services_first(
 def test_an_interrupted_uninstallation_counts_as_an_interruption_and_keeps_the_old_address(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def uninstall(_: list[str], __: Options, result: node_changes.Result) -> bool:
+    def uninstall(_: list[str], __: Options, result: changes.Result) -> bool:
         result.code = Exit.INTERRUPTED
         return False
 
     (tmp_path / "topology.yml").write_text(WITH_KEY)
-    monkeypatch.setattr(node_replacement, "unreachable_machines", lambda *_: {})
-    monkeypatch.setattr(node_replacement, "uninstall", uninstall)
-    options = Options(tmp_path, dry=False, applying=True, yes=True, plain=True, output="table", debug=False)
-    turn = node_replacement.replacement_change("web1", {"address": "10.89.44.31"}, options)
+    monkeypatch.setattr(replacement, "unreachable_machines", lambda *_: {})
+    monkeypatch.setattr(replacement, "uninstall", uninstall)
+    options = Options(cluster=tmp_path, yes=True)
+    turn = replacement.replacement_change("web1", {"address": "10.89.44.31"}, options)
     with pytest.raises(KeyboardInterrupt):
         turn.action(Workspace.open(tmp_path))
     assert str(Workspace.open(tmp_path).topology.nodes["web1"].address) == "10.89.44.13"

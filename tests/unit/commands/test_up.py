@@ -1,13 +1,13 @@
 """`cluster up` asks before it removes nodes and replaces services, unless an option gives consent."""
 
 from pathlib import Path
-from typing import Any
 
 import pytest
 from click.testing import CliRunner
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.commands.main import Session, cluster
+from cluster_cli.operations import apply
 from cluster_cli.operations.existing.consent import Consent
 
 TOPOLOGY = "name: shop\nprovider: podman\nnodes: {a: {}}\n"
@@ -30,16 +30,12 @@ def test_options_give_consent_in_advance(
     (tmp_path / "topology.yml").write_text(TOPOLOGY)
     consents: list[bool] = []
 
-    def to_remove(*_: object, agreed: bool, **__: object) -> list[str]:
-        consents.append(agreed)
-        return []
-
-    def begin(_run: object, consent: Consent, **_: Any) -> None:
-        consents.append(consent.everything)
+    def run_up(_workspace: object, request: apply.Request, consent: Consent) -> None:
+        consents.extend((bool(request.to_remove), consent.everything))
         raise ClusterError("far enough")
 
-    monkeypatch.setattr("cluster_cli.commands.show.removed_nodes.nodes_to_remove", to_remove)
-    monkeypatch.setattr("cluster_cli.commands.show.replaced.run_with_consent", begin)
+    monkeypatch.setattr(apply, "removed_nodes", lambda _: ["b"])
+    monkeypatch.setattr(apply, "run_up", run_up)
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     CliRunner().invoke(cluster, ["up", str(tmp_path), *words], obj=Session())
     assert consents == [removes, replaces]

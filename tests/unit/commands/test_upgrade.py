@@ -9,12 +9,12 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands import node_replacement, node_turns, package_upgrade, release_upgrade, upgrade_steps
 from cluster_cli.commands.main import Session, cluster
-from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_turns import NodeChange
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes.ssh import CommandResult
+from cluster_cli.operations.rolling import package_upgrade, release_upgrade, replacement, turns
+from cluster_cli.operations.rolling.changes import Options
+from cluster_cli.operations.rolling.turns import NodeChange
 from cluster_cli.operations.upgrade import packages, progress
 from cluster_cli.operations.upgrade.activity import Report
 from cluster_cli.operations.upgrade.packages import NodeUpdates, Update
@@ -107,7 +107,7 @@ def test_a_new_release_names_the_point_of_no_return(tmp_path: Path) -> None:
 
 def test_only_nodes_without_a_database_can_return_to_the_old_release(tmp_path: Path) -> None:
     (tmp_path / "topology.yml").write_text(OLD)
-    options = Options(tmp_path, dry=False, applying=True, yes=True, plain=True, output="table", debug=False)
+    options = Options(cluster=tmp_path, yes=True)
     work = release_upgrade.ReleaseUpgrade(Workspace.open(tmp_path), options, [], "trixie")
     turns = [work.node_change(entry) for entry in work.plan().nodes]
     assert [turn.node for turn in turns if turn.rollback] == ["web1", "web2", "lb2", "lb1"]
@@ -160,7 +160,7 @@ def test_needed_reboots_are_reported_even_if_another_node_fails(
         turns[0].action(Workspace.open(tmp_path))
         raise ClusterError("lb1 failed")
 
-    monkeypatch.setattr(upgrade_steps, "change_nodes", fail)
+    monkeypatch.setattr("cluster_cli.operations.rolling.upgrade.change_nodes", fail)
     monkeypatch.setattr(
         package_upgrade,
         "record_run",
@@ -182,7 +182,7 @@ def test_the_last_node_is_undrained_after_an_interruption(tmp_path: Path, monkey
     (tmp_path / "topology.yml").write_text(TEXT)
     workspace, directed = Workspace.open(tmp_path), []
     progress.write_progress(workspace, ["lb1"], ["lb1"])
-    monkeypatch.setattr(node_turns, "direct_traffic", lambda new, _: directed.append(new.topology))
+    monkeypatch.setattr(turns, "direct_traffic", lambda new, _: directed.append(new.topology))
     result = upgrade(tmp_path, "--release", "trixie", text=TEXT)
     assert "lb1  serves clients again" in result.stderr
     assert (directed, progress.unfinished_nodes(workspace)) == ([workspace.topology], ())
@@ -236,7 +236,7 @@ def test_redis_and_etcd_have_a_point_of_no_return(tmp_path: Path, monkeypatch: p
     output = upgrade(tmp_path, "--release", "trixie", "--dry-run", text=STORES).stderr
     assert "r1, the last node of cache sessions with the old Redis" in output
     assert "e3, the last node of coordination service locks with the old etcd" in output
-    options = Options(tmp_path, dry=False, applying=True, yes=True, plain=True, output="table", debug=False)
+    options = Options(cluster=tmp_path, yes=True)
     work = release_upgrade.ReleaseUpgrade(Workspace.open(tmp_path), options, [], "trixie")
     turns = [work.node_change(entry) for entry in work.plan().nodes]
     assert {turn.node for turn in turns if not turn.rollback} == {"r1", "e3"}
@@ -246,7 +246,7 @@ def test_redis_and_etcd_have_a_point_of_no_return(tmp_path: Path, monkeypatch: p
 def test_a_node_that_could_not_get_its_data_is_not_given_the_old_release(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, node: str
 ) -> None:
-    monkeypatch.setattr(node_replacement, "gather", lambda topology, _: status_document(topology))
+    monkeypatch.setattr(replacement, "gather", lambda topology, _: status_document(topology))
     (tmp_path / "topology.yml").write_text(STORES.replace("bookworm", "trixie"))
     args = ["node", "replace", node, "--release", "bookworm", "--dry-run", "-C", str(tmp_path)]
     assert f"{node} cannot go back to bookworm" in str(CliRunner().invoke(cluster, args, obj=Session()).exception)

@@ -14,7 +14,7 @@ from cluster_cli.base.events import Event, RunEnded, RunStarted, StageEnded, Sta
 from cluster_cli.commands.main import main
 from cluster_cli.commands.show.console import show
 from cluster_cli.commands.show.plan import show_plan
-from cluster_cli.commands.show.run import show_endpoints, show_errors
+from cluster_cli.commands.show.run import show_errors
 from cluster_cli.commands.show.status import status_screen
 from cluster_cli.commands.show.verify import checks_table
 from cluster_cli.contract.connection import Access
@@ -26,7 +26,7 @@ from cluster_cli.render.hosts import render
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.load import parse
 from cluster_cli.render.stages import STAGES, stages_for
-from cluster_cli.runs.outcome import check_error
+from cluster_cli.runs.outcome import check_error, endpoint_lines
 from cluster_cli.runs.progress import Board
 from cluster_cli.runs.progress.live import Live
 from cluster_cli.runs.report.causes import group_by_cause
@@ -128,10 +128,10 @@ def final_screen(run: Iterator[Event]) -> str:
     return cast("io.StringIO", console.file).getvalue()
 
 
-def test_addresses_after_up(topology: Topology, inventory: Inventory, capsys: pytest.CaptureFixture[str]) -> None:
+def test_addresses_after_up(topology: Topology, inventory: Inventory) -> None:
     """The client addresses that the sample shows after `cluster up` match the topology."""
-    show_endpoints(cast("Any", SimpleNamespace(topology=topology, inventory=inventory)))
-    assert sample("report: ").startswith(capsys.readouterr().err + "report: ")
+    lines = endpoint_lines(cast("Any", SimpleNamespace(topology=topology, inventory=inventory)))
+    assert sample("report: ").startswith("\n".join([*lines, "report: "]))
 
 
 def status(
@@ -236,8 +236,8 @@ def test_all_samples_agree_on_the_number_of_checks() -> None:
 def test_confirmation_prompt_of_down(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The last sample is the confirmation prompt of `cluster down`."""
     questions = []
-    monkeypatch.setattr("cluster_cli.base.confirmation.input_available", lambda: False)
-    monkeypatch.setattr("cluster_cli.base.confirmation.ask", questions.append)
+    monkeypatch.setattr("cluster_cli.commands.show.questions.input_available", lambda: False)
+    monkeypatch.setattr("cluster_cli.commands.show.questions.ask", questions.append)
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     (tmp_path / "topology.yml").write_text(topology_text(fix_references=True))
     with pytest.raises(SystemExit):

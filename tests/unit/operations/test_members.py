@@ -6,11 +6,11 @@ from typing import Any, cast
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.node_removal import needs_handover, removal_refusal
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.service import Service
 from cluster_cli.operations import nodes_in_use
 from cluster_cli.operations.drills import catalogue
+from cluster_cli.operations.rolling.removal import needs_handover, removal_refusal
 from cluster_cli.operations.status.gather import member_problems
 from cluster_cli.operations.upgrade.losses import data_only_on_node
 from cluster_cli.operations.upgrade.order import client_effects, order_nodes

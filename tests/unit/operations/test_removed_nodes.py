@@ -2,29 +2,38 @@
 
 import json
 from contextlib import nullcontext
-from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.show import removed_nodes as asking
-from cluster_cli.operations import removed_nodes
+from cluster_cli.operations import apply, removed_nodes
 from cluster_cli.operations.removed_nodes import refuse_data_loss
 from cluster_cli.providers.containers.command import ProcessResult
+from cluster_cli.render.workspace import Workspace
+from tests.paths import ROOT
+from tests.unit.fake_caller import FakeCaller
 
-WORKSPACE = cast("Any", SimpleNamespace())
 
-
-@pytest.mark.parametrize(("agreed", "removed"), [(True, ["web3"]), (False, [])])
+@pytest.mark.parametrize(
+    ("options", "answers", "removed"),
+    [
+        ({"may_delete": True}, [], ["web4"]),
+        ({}, ["yes"], ["web4"]),
+        ({}, ["no"], []),
+        ({}, [], []),
+        ({"nodes": ["web1"]}, ["yes"], []),  # a run on some nodes does not ask
+    ],
+)
 def test_nothing_is_removed_without_consent(
-    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], agreed: bool, removed: list[str]
+    monkeypatch: pytest.MonkeyPatch, caller: FakeCaller, options: Any, answers: list[str], removed: list[str]
 ) -> None:
-    """A run without a terminal removes nodes only with --remove-nodes. Otherwise, it suggests that option."""
-    monkeypatch.setattr(asking, "removed_nodes", lambda _: ["web3"])
-    assert asking.nodes_to_remove(WORKSPACE, Path("shop"), agreed=agreed, may_ask=True) == removed
-    assert ("cluster up shop --remove-nodes" in capsys.readouterr().err) is not agreed
+    """If nodes are kept, the message suggests --remove-nodes."""
+    monkeypatch.setattr(apply, "removed_nodes", lambda _: ["web4"])
+    caller.answers += answers
+    assert apply.nodes_to_remove(Workspace.open(ROOT / "inventories/lab"), apply.Request(**options)) == removed
+    assert ("--remove-nodes" in caller.text) is (not removed)
 
 
 def test_nodes_are_not_removed_while_the_database_is_not_writable() -> None:

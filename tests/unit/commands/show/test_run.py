@@ -4,12 +4,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from cluster_cli.commands.show.run import show_endpoints, show_outcome
+from cluster_cli.base.events import RunSummary, TimingRow
+from cluster_cli.commands.show.run import show_summary
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
-from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.outcome import Outcome
-from cluster_cli.runs.runner import ConvergeResult
+from cluster_cli.runs.outcome import endpoint_lines
 from tests.connections import ACCESS
 
 TOPOLOGY = """
@@ -28,17 +27,15 @@ load_balancers:
 """
 
 
-def test_an_ipv6_address_is_printed_as_a_valid_url(capsys):
+def test_an_ipv6_address_is_printed_as_a_valid_url():
     topology = parse(TOPOLOGY)
-    show_endpoints(SimpleNamespace(topology=topology, inventory=render(topology, ACCESS)))
-    urls = [line.split()[1] for line in capsys.readouterr().err.splitlines()]
+    lines = endpoint_lines(SimpleNamespace(topology=topology, inventory=render(topology, ACCESS)))
+    urls = [line.split()[1] for line in lines]
     assert urls == ["http://10.0.0.100:8000/", "http://[fd00::100]:8000/"]
 
 
 @pytest.mark.parametrize("detail", [None, "verbose"])
-def test_only_a_verbose_run_shows_where_the_time_went(tmp_path, capsys, detail):
-    (tmp_path / "topology.yml").write_text(TOPOLOGY)
-    (tmp_path / "journal").touch()
-    run, outcome = SimpleNamespace(verb="up", journal=tmp_path / "journal"), Outcome(ConvergeResult(changed=1))
-    show_outcome(Workspace.open(tmp_path), run, outcome, tmp_path / "report.html", as_json=False, detail=detail)
+def test_only_a_verbose_run_shows_where_the_time_went(capsys, detail):
+    timings = [TimingRow("stage", "web", "web", 2.0, 1.0)]
+    show_summary(RunSummary("shop", 0, (), (), timings, (), {"report": "report.html"}), detail=detail)
     assert ("where the time went" in capsys.readouterr().err) is (detail == "verbose")

@@ -12,7 +12,7 @@ import pytest
 from click.testing import CliRunner
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.up import command as up
+from cluster_cli.commands.main import Session, cluster
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import bundle, rebuild, recovery_sheet, store
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult
@@ -432,6 +432,6 @@ def test_typed_keys_are_not_shown(
     monkeypatch.setattr(rebuild, "restore_own_files", describe)
     args = [str(tmp_path / "new/shop"), "--restore-from", str(tmp_path / "store")]
     typed = f"{lost['bak2']}\n{lost[recovery_sheet.OWN_FILES_KEY]}\n"
-    result = CliRunner().invoke(up, args, input=typed, obj=SimpleNamespace(json=False, debug=False))
+    result = CliRunner().invoke(cluster, ["up", *args], input=typed, obj=Session())
     assert received == [recovery_sheet.typed_keys(lost["bak2"], lost[recovery_sheet.OWN_FILES_KEY])]
     assert not any(key in result.output for key in lost.values())

@@ -15,7 +15,7 @@ import pytest
 from click.testing import CliRunner
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.up import command as up
+from cluster_cli.commands.main import Session, cluster
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import bundle, rebuild, recovery_sheet, s3, store
 from cluster_cli.render.workspace import Workspace
@@ -183,7 +183,7 @@ def test_an_unresponsive_store_is_an_error(monkeypatch: pytest.MonkeyPatch, tmp_
 def test_an_invalid_repository_address_is_refused(where: str, tmp_path: Path) -> None:
     """The address is refused before the user is asked for any key."""
     args = [str(tmp_path / "new"), "--restore-from", where]
-    result = CliRunner().invoke(up, args, input="", obj=SimpleNamespace(json=False, debug=False))
+    result = CliRunner().invoke(cluster, ["up", *args], input="", obj=Session())
     assert isinstance(result.exception, ClusterError)
     assert result.exception.what == f"{where} is not a repository address"
 
@@ -300,7 +300,7 @@ def test_keys_come_from_the_sheet_or_from_a_prompt(
     args = [str(tmp_path / "new"), "--restore-from", REPOSITORY]
     args += ["--recovery-sheet", str(tmp_path / "sheet")] if saved else []
     typed = "" if saved else f"k\nr\n{CREDENTIALS.key_id}\n{CREDENTIALS.secret}\n"
-    result = CliRunner().invoke(up, args, input=typed, obj=SimpleNamespace(json=False, debug=False))
+    result = CliRunner().invoke(cluster, ["up", *args], input=typed, obj=Session())
     assert received == [
         CREDENTIALS if saved else s3.typed_credentials(REPOSITORY, CREDENTIALS.key_id, CREDENTIALS.secret)
     ]

@@ -6,13 +6,13 @@ from typing import Any
 import pytest
 from rich.console import Console
 
+from cluster_cli.commands.show.timings import timing_table
 from cluster_cli.runs.history.timing import (
     duration_text,
     estimate_stage_seconds,
     stage_seconds,
     task_seconds,
     timing_rows,
-    timing_table,
 )
 
 

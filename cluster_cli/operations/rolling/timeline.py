@@ -1,14 +1,13 @@
-"""Print the steps that a command performs on each node, with their times."""
+"""Report the steps that a command performs on each node, with their times."""
 
 import time
 from dataclasses import dataclass, field
 from typing import Any
 
-import click
-
+from cluster_cli.base.caller import emit, tell
+from cluster_cli.base.events import NodeStep, NodeWait
 from cluster_cli.operations.upgrade.unapplied import has_unapplied_changes
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.progress.text import strip_controls
 
 
 @dataclass
@@ -25,22 +24,19 @@ class Timeline:
     rows: list[dict[str, Any]] = field(default_factory=list)
 
     def log(self, node: str, text: str) -> None:
-        """Add a row, and print it."""
+        """Add a row, and report it."""
         seconds = round(time.monotonic() - self.started_at, 1)
         self.rows.append({"seconds": seconds, "node": node, "text": text})
-        click.echo(f"{seconds:7.1f}s  {node}  {text}", err=True)
+        emit(NodeStep(seconds, node, text))
 
 
-def print_wait(node: str, text: str) -> None:
-    """Print the progress of a long step that is not part of a run."""
-    click.echo(f"{'':10}{node}  {strip_controls(text)}", err=True)
+def report_wait(node: str, text: str) -> None:
+    """Report the progress of a long step that is not part of a run."""
+    emit(NodeWait(node, text))
 
 
 def warn_unapplied_changes(workspace: Workspace) -> None:
     """If the topology has unapplied changes, warn that this command will apply them, too."""
     if has_unapplied_changes(workspace):
         name = workspace.paths.topology.name
-        click.echo(
-            f"{name} has changed since the last complete `cluster up`; this command will also apply the changes",
-            err=True,
-        )
+        tell(f"{name} has changed since the last complete `cluster up`; this command will also apply the changes")

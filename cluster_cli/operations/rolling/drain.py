@@ -1,29 +1,36 @@
 """Perform the steps of `cluster node drain` and `cluster node undrain`."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial, reduce
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands.node_changes import (
+from cluster_cli.operations.nodes_in_use import refuse_primaries, refuse_undrainable
+from cluster_cli.operations.rolling.changes import (
     DRAINED,
     Options,
     Result,
     apply_topology,
-    show_result,
     write_and_apply,
 )
-from cluster_cli.commands.node_traffic import direct_traffic
-from cluster_cli.operations.nodes_in_use import refuse_primaries, refuse_undrainable
+from cluster_cli.operations.rolling.traffic import direct_traffic
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.render.node_edits.settings import remove_value, set_value
-from cluster_cli.render.workspace import Workspace, command_line
+from cluster_cli.render.workspace import Workspace
 
 
-def set_drained(nodes: Sequence[str], options: Options, *, drained: bool) -> int:
-    """Drain nodes, or let them serve clients again. Return the exit code."""
+@dataclass(frozen=True, kw_only=True)
+class Drain(Options):
+    """The request to drain nodes. If `drained` is false, they serve clients again."""
+
+    nodes: Sequence[str]
+    drained: bool
+
+
+def set_drained(options: Drain) -> Result:
+    """Drain nodes, or let them serve clients again."""
+    nodes, drained = options.nodes, options.drained
     workspace, names = Workspace.open(options.cluster), " and ".join(nodes)
     for node in nodes:
         workspace.host(node)
@@ -31,7 +38,7 @@ def set_drained(nodes: Sequence[str], options: Options, *, drained: bool) -> int
         refuse_undrainable(workspace.topology, nodes)
         if options.applying:
             refuse_primaries(workspace, nodes, removing=False)
-    verb, opposite_verb = ("drain", "undrain") if drained else ("undrain", "drain")
+    verb = "drain" if drained else "undrain"
     edit = partial(set_value, key=DRAINED, value="true") if drained else partial(remove_value, key=DRAINED)
     to_change = [node for node in nodes if workspace.topology.nodes[node].drained != drained]
     refusal = Refusal(f"{names} cannot be {verb}ed", "drain fewer nodes, or undrain another node first")
@@ -45,9 +52,7 @@ def set_drained(nodes: Sequence[str], options: Options, *, drained: bool) -> int
         if drained:
             drain_first(names, options)
         apply_topology(options, result)
-    return show_result(
-        workspace, options, result, undo=command_line(workspace, f"node {opposite_verb} {' '.join(nodes)}")
-    )
+    return result
 
 
 def drain_first(names: str, options: Options) -> None:
@@ -58,6 +63,6 @@ def drain_first(names: str, options: Options) -> None:
     try:
         direct_traffic(Workspace.open(options.cluster), options)
     except ClusterError as error:
-        click.echo(f"not drained yet: {error.what}; applying the whole topology", err=True)
+        tell(f"not drained yet: {error.what}; applying the whole topology")
     else:
-        click.echo(f"drained: {names}; applying the rest of the topology", err=True)
+        tell(f"drained: {names}; applying the rest of the topology")

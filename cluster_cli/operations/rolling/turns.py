@@ -3,14 +3,13 @@
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_traffic import direct_traffic, open_drained_workspace, with_nodes_drained
-from cluster_cli.commands.timeline import Timeline
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.members import is_node_healthy
+from cluster_cli.operations.rolling.changes import Options
+from cluster_cli.operations.rolling.timeline import Timeline
+from cluster_cli.operations.rolling.traffic import direct_traffic, open_drained_workspace, with_nodes_drained
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.up import VERIFY
 from cluster_cli.operations.upgrade import progress
@@ -28,7 +27,7 @@ class NodeChange:
     """A change to one node, such as an upgrade or a new machine.
 
     Attributes:
-        description: The text that is printed after the node's name, for example "installs its updates".
+        description: The text that is shown after the node's name, for example "installs its updates".
         action: The function that makes the change. Its argument is a workspace that marks the node as drained.
         rollback: The function that rolls the change back, or None if a rollback is not possible.
         irreversible_packages: The packages that a rollback cannot return to their old version.
@@ -44,7 +43,7 @@ class NodeChange:
 
 
 def change_nodes(changes: Sequence[NodeChange], options: Options, timeline: Timeline) -> None:
-    """Change the nodes in order. At the first failure, print which nodes are done, and raise ClusterError."""
+    """Change the nodes in order. At the first failure, report which nodes are done, and raise ClusterError."""
     # To save an Ansible run, a single run undrains the previous node and drains the next node.
     # An interrupted command can leave a node in the drained state even though the node passed its test. Start with
     # that node as `previous_node`, so that it is undrained first.
@@ -55,14 +54,14 @@ def change_nodes(changes: Sequence[NodeChange], options: Options, timeline: Time
         except (ClusterError, KeyboardInterrupt) as error:
             if isinstance(error, KeyboardInterrupt):
                 timeline.log(change.node, "interrupted; to continue, repeat the command")
-            show_progress(changes, index, options)
+            report_progress(changes, index, options)
             raise
         previous_node = change.node
     undrain_node(previous_node, options, timeline)
 
 
-def show_progress(changes: Sequence[NodeChange], stopped_at: int, options: Options) -> None:
-    """Print which nodes are done after a failure or an interruption.
+def report_progress(changes: Sequence[NodeChange], stopped_at: int, options: Options) -> None:
+    """Report which nodes are done after a failure or an interruption.
 
     Args:
         stopped_at: The index of the change that was not completed.
@@ -75,7 +74,7 @@ def show_progress(changes: Sequence[NodeChange], stopped_at: int, options: Optio
     state = f"{node} (gets no new requests)" if drained else node
     for label, nodes in (("done", done), ("not completed", [state]), ("not started", pending)):
         if nodes:
-            click.echo(f"{label}: {', '.join(nodes)}", err=True)
+            tell(f"{label}: {', '.join(nodes)}")
 
 
 def change_node(change: NodeChange, previous_node: str, options: Options, timeline: Timeline) -> None:
@@ -137,7 +136,7 @@ def change_and_check(
 def handle_failure(
     change: NodeChange, drained: Workspace, options: Options, timeline: Timeline, error: ClusterError
 ) -> ClusterError:
-    """Roll the change back if possible, and print the node's state. Return the error with an extended hint."""
+    """Roll the change back if possible, and report the node's state. Return the error with an extended hint."""
     state = "was not drained before the change, so clients may notice the failure"
     if drained.topology.nodes[change.node].drained:
         state = "gets no new requests until its change is completed"

@@ -1,14 +1,23 @@
-"""The user confirms a destructive command by typing a name."""
+"""The user confirms a destructive command by typing a name. Consent is only asked for on a terminal."""
 
 import os
 import sys
 from collections.abc import Iterator
+from functools import partial
 from typing import TextIO
 
 import pytest
 
+from cluster_cli.base.caller import Caller, Question, called_by
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.commands.show import questions
+
+
+@pytest.fixture(autouse=True)
+def terminal() -> Iterator[None]:
+    with called_by(Caller(ask=partial(questions.answer, may_ask_consent=True))):
+        yield
 
 
 @pytest.fixture
@@ -57,6 +66,13 @@ def test_the_prompt_is_shown_if_stdin_is_an_open_pipe(monkeypatch: pytest.Monkey
         prompts.append(text)
         return "shop"
 
-    monkeypatch.setattr("cluster_cli.base.confirmation.click.prompt", prompt)
+    monkeypatch.setattr("click.prompt", prompt)
     confirm_name("shop", "its nodes will be lost", yes=False)
     assert prompts == ["its nodes will be lost; type shop to continue"]
+
+
+def test_consent_does_not_come_through_a_pipe(answer: TextIO, capsys: pytest.CaptureFixture[str]) -> None:
+    answer.write("yes\n")
+    answer.flush()
+    assert questions.answer(Question("consent", "Remove?", details=("web3",)), may_ask_consent=True) is None
+    assert capsys.readouterr() == ("", "")

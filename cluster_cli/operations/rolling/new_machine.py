@@ -4,10 +4,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.trust import accept_key
 from cluster_cli.nodes import contact, ssh
+from cluster_cli.operations.rolling.changes import Options
 from cluster_cli.operations.topology_change import TopologyChange
+from cluster_cli.operations.trust import accept_key
 from cluster_cli.operations.upgrade import progress
 from cluster_cli.operations.upgrade.machine_settings import write_settings
 from cluster_cli.providers.containers.workspace_lab import build_images

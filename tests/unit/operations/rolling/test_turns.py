@@ -12,18 +12,19 @@ from typing import Any
 import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands import node_traffic, node_turns
-from cluster_cli.commands.apply import Request
-from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_traffic import apply_unverified
-from cluster_cli.commands.node_turns import NodeChange, change_nodes
-from cluster_cli.commands.timeline import Timeline
+from cluster_cli.operations.apply import Request
+from cluster_cli.operations.rolling import traffic, turns
+from cluster_cli.operations.rolling.changes import Options
+from cluster_cli.operations.rolling.timeline import Timeline
+from cluster_cli.operations.rolling.traffic import apply_unverified
+from cluster_cli.operations.rolling.turns import NodeChange, change_nodes
 from cluster_cli.operations.upgrade import progress
 from cluster_cli.render.node_edits.settings import set_value
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Outcome
 from cluster_cli.runs.runner import ConvergeResult
 from tests.paths import ROOT
+from tests.unit.fake_caller import FakeCaller
 
 
 class Cluster(list[str]):
@@ -33,7 +34,7 @@ class Cluster(list[str]):
         super().__init__()
         monkeypatch.setenv("XDG_STATE_HOME", str(folder / "state"))
         (folder / "topology.yml").write_text((ROOT / "inventories/lab/topology.yml").read_text())
-        self.options = Options(folder, dry=False, applying=True, yes=True, plain=True, output="table", debug=False)
+        self.options = Options(cluster=folder, yes=True)
         self.broken: set[str] = set()
 
         @contextmanager
@@ -49,7 +50,7 @@ class Cluster(list[str]):
             "record_run": recorded,
             "check_node": self.check,
         }.items():
-            monkeypatch.setattr(node_turns, name, value)
+            monkeypatch.setattr(turns, name, value)
 
     def direct(self, workspace: Workspace, _: Options) -> None:
         drained = [name for name, node in workspace.topology.nodes.items() if node.drained]
@@ -89,15 +90,13 @@ def test_a_new_machine_is_tested_at_its_new_address(cluster: Cluster, monkeypatc
 
     tested: list[str] = []
     monkeypatch.setattr(
-        node_turns, "check_node", lambda run, node: tested.append(str(run.topology.nodes[node].address))
+        turns, "check_node", lambda run, node: tested.append(str(run.topology.nodes[node].address))
     )
     change_nodes([NodeChange("web1", "gets a new machine", work)], cluster.options, Timeline())
     assert tested == ["10.89.40.99"]
 
 
-def test_a_failure_rolls_the_node_back_and_stops_the_upgrade(
-    cluster: Cluster, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_failure_rolls_the_node_back_and_stops_the_upgrade(cluster: Cluster, caller: FakeCaller) -> None:
     cluster.broken.add("web2")
     timeline = Timeline()
     with pytest.raises(ClusterError):
@@ -111,7 +110,7 @@ def test_a_failure_rolls_the_node_back_and_stops_the_upgrade(
         "drained: ",
     ]
     assert timeline.rows[-1]["text"] == "was rolled back and is healthy"
-    assert capsys.readouterr().err.endswith("done: web1\nnot completed: web2\nnot started: web3\n")
+    assert caller.text.endswith("done: web1\nnot completed: web2\nnot started: web3\n")
 
 
 def test_a_partial_rollback_names_the_packages_that_were_not_downgraded(cluster: Cluster) -> None:
@@ -134,18 +133,18 @@ def test_a_node_that_cannot_be_rolled_back_stays_drained(cluster: Cluster) -> No
 
 
 def test_an_interruption_is_not_a_failure(
-    cluster: Cluster, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    cluster: Cluster, monkeypatch: pytest.MonkeyPatch, caller: FakeCaller
 ) -> None:
     def interrupt(*_: object) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(node_turns, "check_node", interrupt)
+    monkeypatch.setattr(turns, "check_node", interrupt)
     timeline = Timeline()
     with pytest.raises(KeyboardInterrupt):
         change_nodes([cluster.turn("web1")], cluster.options, timeline)
     assert timeline.rows[-1]["text"] == "interrupted; to continue, repeat the command"
     assert cluster == ["drained: web1", "change web1"]
-    assert "not completed: web1 (gets no new requests)" in capsys.readouterr().err
+    assert "not completed: web1 (gets no new requests)" in caller.text
     assert progress.unfinished_nodes(Workspace.open(cluster.options.cluster)) == ("web1",)
 
 
@@ -161,7 +160,7 @@ def test_a_failed_node_gets_no_requests_while_others_change(
     def refuse(*_: object, **__: object) -> None:
         raise ClusterError("web2 cannot be changed now")
 
-    monkeypatch.setattr(node_turns, "refuse_needed_node", refuse)
+    monkeypatch.setattr(turns, "refuse_needed_node", refuse)
     with pytest.raises(ClusterError):
         change_nodes([cluster.turn("web2")], cluster.options, Timeline())
     assert progress.unfinished_nodes(workspace) == ("web1",)
@@ -173,34 +172,34 @@ def test_an_interruption_while_the_load_balancers_change_is_recorded(
     def interrupt(*_: object) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(node_turns, "direct_traffic", interrupt)
+    monkeypatch.setattr(turns, "direct_traffic", interrupt)
     with pytest.raises(KeyboardInterrupt):
         change_nodes([cluster.turn("web1")], cluster.options, Timeline())
     assert progress.unfinished_nodes(Workspace.open(cluster.options.cluster)) == ("web1",)
 
 
 def test_an_unreachable_node_is_an_error_only_if_it_is_needed(
-    cluster: Cluster, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    cluster: Cluster, monkeypatch: pytest.MonkeyPatch, caller: FakeCaller
 ) -> None:
     error = ClusterError("ops1: does not answer", why="no route", code=Exit.UNREACHABLE)
     requests: list[Request] = []
 
-    def apply(_: object, __: object, request: Request) -> tuple[None, Outcome]:
+    def apply(_: object, request: Request) -> tuple[None, Outcome]:
         requests.append(request)
         return None, Outcome(unreachable=[error])
 
-    monkeypatch.setattr(node_traffic, "apply", apply)
+    monkeypatch.setattr(traffic, "apply", apply)
     workspace = Workspace.open(cluster.options.cluster)
-    node_traffic.direct_traffic(workspace, cluster.options)
+    traffic.direct_traffic(workspace, cluster.options)
     assert set(requests[0].nodes) == {"lb1", "lb2"}
-    assert "not changed: ops1: does not answer (no route)" in capsys.readouterr().err
+    assert "not changed: ops1: does not answer (no route)" in caller.text
     with pytest.raises(ClusterError, match="ops1: does not answer"):
         apply_unverified(workspace, cluster.options, required=["ops1"])
 
 
 def test_an_interrupted_run_stops_the_whole_command(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     outcome = Outcome(converged=ConvergeResult(interrupted=True))
-    monkeypatch.setattr(node_traffic, "apply", lambda *_: (None, outcome))
+    monkeypatch.setattr(traffic, "apply", lambda *_: (None, outcome))
     with pytest.raises(KeyboardInterrupt):
         apply_unverified(Workspace.open(cluster.options.cluster), cluster.options)
 
@@ -216,12 +215,12 @@ def test_a_tested_node_is_not_changed_again(cluster: Cluster, monkeypatch: pytes
             raise KeyboardInterrupt
         cluster.direct(workspace, options)
 
-    monkeypatch.setattr(node_turns, "direct_traffic", direct)
+    monkeypatch.setattr(turns, "direct_traffic", direct)
     with pytest.raises(KeyboardInterrupt):
         change_nodes([cluster.turn("web1"), cluster.turn("web2")], cluster.options, Timeline())
     workspace = Workspace.open(cluster.options.cluster)
     assert progress.nodes_to_repeat(workspace) == ("web2",)
-    monkeypatch.setattr(node_turns, "direct_traffic", cluster.direct)
+    monkeypatch.setattr(turns, "direct_traffic", cluster.direct)
     cluster.clear()
     change_nodes([cluster.turn("web2")], cluster.options, Timeline())
     assert cluster == ["drained: web2", "change web2", "check web2", "drained: "]

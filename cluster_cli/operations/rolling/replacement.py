@@ -3,23 +3,22 @@
 First the other nodes take over. Then the new machine gets the node's services and data.
 """
 
-import json
 from collections.abc import Mapping
-from dataclasses import asdict
+from dataclasses import dataclass, field
 from functools import partial
+from typing import Any
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands.new_machine import prepare_machine, refuse_invalid_settings
-from cluster_cli.commands.node_changes import Options, Result, show_diff
-from cluster_cli.commands.node_removal import show_remaining, uninstall
-from cluster_cli.commands.node_traffic import apply_unverified, open_drained_workspace
-from cluster_cli.commands.node_turns import NodeChange, change_nodes
-from cluster_cli.commands.timeline import Timeline, print_wait, warn_unapplied_changes
 from cluster_cli.contract.document import Document
 from cluster_cli.operations.nodes_in_use import unreachable_machines
+from cluster_cli.operations.rolling.changes import Options, Result, report_diff
+from cluster_cli.operations.rolling.new_machine import prepare_machine, refuse_invalid_settings
+from cluster_cli.operations.rolling.removal import report_remaining, uninstall
+from cluster_cli.operations.rolling.timeline import Timeline, report_wait, warn_unapplied_changes
+from cluster_cli.operations.rolling.traffic import apply_unverified, open_drained_workspace
+from cluster_cli.operations.rolling.turns import NodeChange, change_nodes
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade import system_tables
 from cluster_cli.operations.upgrade.losses import data_only_on_node
@@ -32,19 +31,35 @@ from cluster_cli.operations.upgrade.order import client_effects
 from cluster_cli.operations.upgrade.releases import RELEASE_ORDER, downgrade_obstacle
 from cluster_cli.operations.upgrade.safety import refuse_needed_node
 from cluster_cli.providers.containers.workspace_lab import node_suite, open_lab
-from cluster_cli.render.workspace import Workspace, short_path
+from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_command
 
 LAB_WARNING = "this deletes {} with its disks"
 MACHINE_WARNING = "the new machine becomes {}, and the services are uninstalled from the old one if it answers"
 
 
-def replace_node(node: str, settings: Mapping[str, str], options: Options) -> int:
-    """Replace a node's machine. Return the exit code.
+@dataclass(frozen=True, kw_only=True)
+class Replacement(Options):
+    """The request to give a node a new machine.
 
-    Args:
+    Attributes:
         settings: The node's new settings for the topology: `address`, `host` (for SSH) or `release`.
     """
+
+    node: str
+    settings: Mapping[str, str]
+
+
+@dataclass
+class Replaced(Result):
+    """The result of a replacement. `timeline` has the rows of its `Timeline`."""
+
+    timeline: list[dict[str, Any]] = field(default_factory=list)
+
+
+def replace_node(options: Replacement) -> Replaced:
+    """Replace a node's machine."""
+    node, settings = options.node, options.settings
     workspace, timeline = Workspace.open(options.cluster), Timeline()
     workspace.host(node)
     refuse_invalid_settings(workspace, node, settings)
@@ -53,14 +68,14 @@ def replace_node(node: str, settings: Mapping[str, str], options: Options) -> in
     refuse_needed_node(workspace.topology, document, node, replacing=True)
     if "release" in settings:
         refuse_older_software(workspace, document, node, settings["release"])
-    result = Result("replace", [node])
+    result = Replaced("replace", [node], timeline=timeline.rows)
     if changed.diff:
-        show_diff(changed, options, result)
+        report_diff(changed, result)
     impact = "; ".join(client_effects(workspace.topology, document, node)) or "notice nothing"
-    click.echo(f"clients: {impact}", err=True)
+    tell(f"clients: {impact}")
     lost = ", ".join(data_only_on_node(workspace.topology, node))
     if lost:
-        click.echo(f"you will lose: {lost}", err=True)
+        tell(f"you will lose: {lost}")
     warn_unapplied_changes(workspace)
     if not options.dry:
         warning = (LAB_WARNING if workspace.topology.is_lab else MACHINE_WARNING).format(node)
@@ -69,15 +84,8 @@ def replace_node(node: str, settings: Mapping[str, str], options: Options) -> in
         try:
             change_nodes([replacement_change(node, settings, options, result)], options, timeline)
         finally:
-            show_remaining(result)
-    if options.as_json:
-        click.echo(json.dumps({"schema_version": 1, **asdict(result), "timeline": timeline.rows}, indent=1))
-    else:
-        next_step = (
-            "the same command without --dry-run" if options.dry else f"cluster status {short_path(workspace)}"
-        )
-        click.echo(f"next: {next_step}", err=True)
-    return Exit.OK
+            report_remaining(result)
+    return result
 
 
 def refuse_older_software(workspace: Workspace, document: Document, node: str, release: str) -> None:
@@ -107,7 +115,7 @@ def replacement_change(
         write_settings(Workspace.open(options.cluster), node, settings)
         new_workspace = open_drained_workspace(options)
         apply_unverified(new_workspace, options, required=[node])
-        system_tables.upgrade_system_tables(new_workspace, node, partial(print_wait, node))
+        system_tables.upgrade_system_tables(new_workspace, node, partial(report_wait, node))
 
     return NodeChange(node, "gets a new machine", replace_machine, replacing=True)
 

@@ -4,16 +4,15 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-import click
-
 from cluster_cli.base import counts
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_replacement import replacement_change
-from cluster_cli.commands.node_traffic import apply_unverified
-from cluster_cli.commands.node_turns import NodeChange
-from cluster_cli.commands.package_upgrade import INSTALL_STAGE, interrupted_first, step_reporter
-from cluster_cli.commands.timeline import print_wait
+from cluster_cli.operations.rolling.changes import Options
+from cluster_cli.operations.rolling.package_upgrade import INSTALL_STAGE, interrupted_first, step_reporter
+from cluster_cli.operations.rolling.replacement import replacement_change
+from cluster_cli.operations.rolling.timeline import report_wait
+from cluster_cli.operations.rolling.traffic import apply_unverified
+from cluster_cli.operations.rolling.turns import NodeChange
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.operations.upgrade import packages, progress, system_tables
@@ -115,7 +114,7 @@ class ReleaseUpgrade:
     def prepare(self, nodes: Sequence[str]) -> None:
         """In a lab, build the container images for the new nodes before the first node is changed."""
         if self.workspace.topology.is_lab:
-            click.echo("preparing the container image for the new nodes", err=True)
+            tell("preparing the container image for the new nodes")
             build_images(self.workspace, nodes, self.release)
 
     def node_change(self, plan: NodePlan) -> NodeChange:
@@ -150,7 +149,7 @@ class ReleaseUpgrade:
             if reasons := packages.upgrade_release(host, self.old_releases[node], self.release, report):
                 self.reboots[node] = reasons
         apply_unverified(workspace, self.options, required=[node])
-        system_tables.upgrade_system_tables(workspace, node, partial(print_wait, node))
+        system_tables.upgrade_system_tables(workspace, node, partial(report_wait, node))
 
     def finish(self) -> None:
         """If a whole lab was upgraded, set the new release once in `lab.release`, instead of on each node."""

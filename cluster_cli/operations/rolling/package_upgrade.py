@@ -6,8 +6,8 @@ from functools import partial
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
-from cluster_cli.commands.node_changes import Options
-from cluster_cli.commands.node_turns import NodeChange
+from cluster_cli.operations.rolling.changes import Options
+from cluster_cli.operations.rolling.turns import NodeChange
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade import packages, progress, system_tables
 from cluster_cli.operations.upgrade.activity import Report

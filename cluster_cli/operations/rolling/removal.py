@@ -1,17 +1,13 @@
 """Remove nodes for `cluster node remove`: hand over their services, uninstall, and edit the topology."""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import asdict
+from dataclasses import asdict, dataclass
 from functools import partial, reduce
 
-import click
-
+from cluster_cli.base.caller import emit, tell
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands.node_changes import Options, Result, apply_topology, show_diff, show_result
-from cluster_cli.commands.node_traffic import release_virtual_ips
-from cluster_cli.commands.show.run import show_errors
-from cluster_cli.commands.show.undone import show_undone
+from cluster_cli.base.events import StepFailed
 from cluster_cli.operations.down import remove_from_machines
 from cluster_cli.operations.nodes_in_use import (
     refuse_backup_nodes,
@@ -19,6 +15,8 @@ from cluster_cli.operations.nodes_in_use import (
     unreachable_machines,
     were_removed_earlier,
 )
+from cluster_cli.operations.rolling.changes import Options, Result, apply_topology, report_diff
+from cluster_cli.operations.rolling.traffic import release_virtual_ips
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.operations.up import CONTACT
 from cluster_cli.operations.upgrade.losses import data_only_on_node
@@ -34,21 +32,36 @@ from cluster_cli.topology.model import Topology
 STAGE = "remove"
 
 
-def remove_nodes(nodes: Sequence[str], options: Options) -> int:
-    """Remove nodes from the topology and from the cluster. Return the exit code."""
-    workspace, result = Workspace.open(options.cluster), Result("remove", nodes)
+@dataclass(frozen=True, kw_only=True)
+class Removal(Options):
+    """The request to remove nodes."""
+
+    nodes: Sequence[str]
+
+
+def remove_nodes(request: Removal) -> Result:
+    """Remove nodes from the topology and from the cluster."""
+    workspace, nodes, result = Workspace.open(request.cluster), request.nodes, Result("remove", request.nodes)
     if not set(nodes) & set(workspace.topology.nodes) and were_removed_earlier(workspace, nodes):
-        return continue_removal(workspace, nodes, options, result)
+        continue_removal(workspace, nodes, request, result)
+    else:
+        start_removal(workspace, nodes, request, result)
+    report_remaining(result)
+    return result
+
+
+def start_removal(workspace: Workspace, nodes: Sequence[str], options: Options, result: Result) -> None:
+    """Remove nodes that are still in the topology file."""
     refuse_unsafe_removal(workspace, nodes, options)
     changed = prepare_change(
         workspace, nodes, lambda text: reduce(remove, nodes, text), removal_refusal(workspace, nodes)
     )
-    show_diff(changed, options, result)
+    report_diff(changed, result)
     if options.dry:
-        return finish_removal(workspace, options, result)
+        return
     if not options.applying:
         write_without_nodes(options, nodes)
-        return finish_removal(workspace, options, result)
+        return
     is_lab = workspace.topology.is_lab
     unreachable = {} if is_lab else unreachable_machines(workspace, nodes)
     lost = [loss for node in nodes for loss in data_only_on_node(workspace.topology, node)] if is_lab else []
@@ -60,26 +73,16 @@ def remove_nodes(nodes: Sequence[str], options: Options) -> int:
     ):
         write_without_nodes(options, nodes)
         apply_topology(options, result, removed=nodes)
-    return finish_removal(workspace, options, result)
 
 
-def continue_removal(workspace: Workspace, nodes: Sequence[str], options: Options, result: Result) -> int:
+def continue_removal(workspace: Workspace, nodes: Sequence[str], options: Options, result: Result) -> None:
     """Finish the removal of nodes that an earlier command already deleted from the topology file.
 
-    The remaining step is to apply the topology. Return the exit code.
+    The remaining step is to apply the topology.
     """
     if options.applying and not options.dry:
         confirm_name(" ".join(nodes), describe_removal({}, (), lab=workspace.topology.is_lab), options.yes)
         apply_topology(options, result, removed=nodes)
-    return finish_removal(workspace, options, result)
-
-
-def finish_removal(workspace: Workspace, options: Options, result: Result) -> int:
-    """Print the result, and how to add the nodes again. Return the exit code."""
-    show_remaining(result)
-    undo_hint = "put the removed lines back in the file, then run: cluster up"
-    label = "to add it again, without its data" if options.applying else "to undo it"
-    return show_result(workspace, options, result, undo_hint, undo_label=label)
 
 
 def refuse_unsafe_removal(workspace: Workspace, nodes: Sequence[str], options: Options) -> None:
@@ -199,19 +202,18 @@ def uninstall(nodes: Sequence[str], options: Options, result: Result) -> bool:
         outcome, undone = remove_from_machines(run, nodes)
         run.code = outcome.code
     result.uninstalled += map(asdict, undone)
-    for node_result in () if options.as_json else undone:
-        show_undone(node_result)
-    show_errors(collect_errors(outcome, run.folder, short_path(workspace)))
+    for node_result in undone:
+        emit(node_result)
+    if errors := collect_errors(outcome, run.folder, short_path(workspace)):
+        emit(StepFailed([str(error) for error in errors]))
     result.code = outcome.code
     return outcome.code == Exit.OK
 
 
-def show_remaining(result: Result) -> None:
-    """Print the services that remain on unreachable machines."""
+def report_remaining(result: Result) -> None:
+    """Report the services that remain on unreachable machines."""
     for node, units in result.remaining.items():
         warning = " Otherwise it will claim its virtual IPs again." if "keepalived" in units else ""
         name = f"The old machine of {node}" if result.verb == "replace" else node
-        click.echo(
-            f"{name} did not answer, so nothing was removed from it. It still has: {', '.join(units)}.", err=True
-        )
-        click.echo(f"  Power it off, and reinstall it before it returns to the network.{warning}", err=True)
+        tell(f"{name} did not answer, so nothing was removed from it. It still has: {', '.join(units)}.")
+        tell(f"  Power it off, and reinstall it before it returns to the network.{warning}")

@@ -7,14 +7,12 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from functools import reduce
 
-import click
-
+from cluster_cli.base.caller import emit, tell
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.commands.apply import Request, apply
-from cluster_cli.commands.node_changes import DRAINED, Options
-from cluster_cli.commands.show.run import show_errors
-from cluster_cli.operations.existing.consent import Consent
+from cluster_cli.base.events import StepFailed
+from cluster_cli.operations.apply import Request, apply
 from cluster_cli.operations.nodes_in_use import refuse_undrainable
+from cluster_cli.operations.rolling.changes import DRAINED, Options
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.operations.upgrade import progress
@@ -106,16 +104,16 @@ def apply_unverified(
         plain=options.plain,
         detail="waits",
         debug=options.debug,
-        may_ask=not options.as_json,
+        replace_services=options.yes,
     )
-    folder, outcome = apply(workspace, Consent(everything=options.yes), request)
+    folder, outcome = apply(workspace, request)
     if outcome.code == Exit.INTERRUPTED:
         raise KeyboardInterrupt
     tolerated = [error for error in outcome.unreachable if error.what.partition(":")[0] not in required]
     for error in tolerated:
-        click.echo(f"not changed: {error.what} ({error.why})", err=True)
+        tell(f"not changed: {error.what} ({error.why})")
     if failures := [
         error for error in collect_errors(outcome, folder, short_path(workspace)) if error not in tolerated
     ]:
-        show_errors(failures[:-1])
+        emit(StepFailed([str(error) for error in failures[:-1]]))
         raise failures[-1]

@@ -1,0 +1,50 @@
+"""Print the events of an operation. Messages for the user go to stderr, and results go to stdout."""
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+import click
+
+from cluster_cli.base import events
+from cluster_cli.base.caller import Question
+from cluster_cli.commands.show.questions import answer
+
+if TYPE_CHECKING:
+    from cluster_cli.commands.main import Session
+
+
+@dataclass
+class Terminal:
+    """The listener of all commands. Every command loads this module, so it imports other output on first use."""
+
+    session: "Session"
+
+    def ask(self, question: Question) -> str | None:
+        """Return the user's answer. A script that reads JSON is never asked for consent."""
+        return answer(question, may_ask_consent=not self.session.json)
+
+    def __call__(self, event: events.OperationEvent) -> None:
+        """Print an event."""
+        match event:
+            case events.Notice():
+                click.echo(event.text, err=True)
+            case events.NodeStep():
+                click.echo(f"{event.seconds:7.1f}s  {event.node}  {event.text}", err=True)
+            case events.NodeWait():
+                from cluster_cli.runs.progress.text import strip_controls
+
+                click.echo(f"{'':10}{event.node}  {strip_controls(event.text)}", err=True)
+            case events.TopologyEdited() if not self.session.json:
+                click.echo(event.diff)
+            case events.Uninstalled() if not self.session.json:
+                from cluster_cli.commands.show.undone import show_undone
+
+                show_undone(event)
+            case events.StepFailed():
+                from cluster_cli.commands.show.run import show_errors
+
+                show_errors(event.errors)
+            case events.TopologyApplied():
+                from cluster_cli.commands.show.run import show_summary
+
+                show_summary(event.summary, detail=None if event.is_last and not self.session.json else "quiet")

@@ -1,0 +1,136 @@
+"""Apply a topology for `cluster up` and `cluster node`. Ask before replacing services or deleting nodes."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from cluster_cli.base.caller import ask_consent, tell
+from cluster_cli.base.counts import count
+from cluster_cli.base.events import RunSummary
+from cluster_cli.operations.existing import data_machines
+from cluster_cli.operations.existing.consent import Consent, ServicesInUseError, ask_to_replace
+from cluster_cli.operations.removed_nodes import removed_nodes
+from cluster_cli.operations.up import is_lab_only, planned_stage_names, up
+from cluster_cli.operations.upgrade import progress
+from cluster_cli.providers.containers.plan import NodesWithDataError
+from cluster_cli.render.playbooks import with_playbooks
+from cluster_cli.render.stages import selected_stages
+from cluster_cli.render.workspace import Workspace, short_path
+from cluster_cli.runs.history.rundir import RunDir
+from cluster_cli.runs.outcome import Outcome, report_outcome
+from cluster_cli.runs.progress import Detail
+from cluster_cli.runs.run import record_run
+from cluster_cli.services.backup.own_files import extra_copy_nodes
+
+
+@dataclass(frozen=True)
+class Request:
+    """The options that select what to apply and how to show the progress.
+
+    Attributes:
+        nodes: The nodes to apply the topology to; empty for all.
+        only: The stages (the steps of `cluster up`) to run; empty for all.
+        to_remove: The lab nodes whose containers the run must delete.
+        removed: The nodes that the command removed from the topology. `cluster history` records their names.
+        may_delete: Whether lab nodes may be deleted with their data without asking: nodes that are no longer in
+            the topology, and stopped nodes that cannot start again.
+        replace_services: Whether services that are in use may be replaced without asking.
+        start_empty: The databases that may start without data on new machines.
+    """
+
+    nodes: Sequence[str] = ()
+    only: Sequence[str] = ()
+    verify: bool = True
+    to_remove: Sequence[str] = ()
+    removed: Sequence[str] = ()
+    may_delete: bool = False
+    replace_services: bool = False
+    start_empty: Sequence[str] = ()
+    full: bool = False
+    plain: bool = False
+    detail: Detail = None
+    debug: bool = False
+
+
+def bring_up(cluster: Path, request: Request) -> RunSummary:
+    """Make a cluster match its topology file, and write a report."""
+    workspace = Workspace.open(cluster)
+    for name in request.nodes:
+        workspace.host(name)
+    data_machines.forget_databases(workspace, request.start_empty)
+    folder, outcome = apply(workspace, replace(request, to_remove=nodes_to_remove(workspace, request)))
+    return report_outcome(workspace, folder, outcome)
+
+
+def nodes_to_remove(workspace: Workspace, request: Request) -> list[str]:
+    """Return the nodes that `up` should remove. The list is empty unless the user consents."""
+    names = removed_nodes(workspace)
+    if not names or request.may_delete:
+        return names
+    tell(f"nodes that are no longer in the topology: {', '.join(names)}")
+    is_whole_cluster = not (request.nodes or request.only)
+    if is_whole_cluster and ask_consent(f"Remove {count(len(names), 'node')}, including all data?"):
+        return names
+    tell(f"these nodes were kept; to remove them: cluster up {short_path(workspace)} --remove-nodes")
+    return []
+
+
+def apply(workspace: Workspace, request: Request) -> tuple[RunDir, Outcome]:
+    """Apply the topology, and return the run's directory and outcome.
+
+    If a run needs consent, it ends, and a new run starts after the answer. So no lock is held during a question.
+    """
+    try:
+        return apply_with_consent(workspace, request)
+    except NodesWithDataError as error:
+        reason = f"stopped nodes that cannot restart and must be re-created: {error.where}\n  {error.why}"
+        if not ask_consent("Delete these nodes and all their data, and create new nodes?", reason):
+            raise
+        return apply_with_consent(workspace, replace(request, may_delete=True))
+
+
+def apply_with_consent(workspace: Workspace, request: Request) -> tuple[RunDir, Outcome]:
+    """Apply the topology. If that would replace services in use, ask the user first."""
+    try:
+        return run_up(workspace, request, Consent(everything=request.replace_services))
+    except ServicesInUseError as error:
+        return run_up(workspace, request, ask_to_replace(error))
+
+
+def run_up(workspace: Workspace, request: Request, consent: Consent) -> tuple[RunDir, Outcome]:
+    """Apply the topology in one recorded run."""
+    inventory = with_playbooks(workspace.render(), workspace.topology)
+    stages = selected_stages(set(inventory.groups()), request.only, workspace.stages)
+    verify = request.verify and not is_lab_only(request.only)
+    has_extra_copies = bool(extra_copy_nodes(workspace.topology)) and not request.only
+    stage_names = planned_stage_names(
+        stages, lab=workspace.topology.traits.creates_nodes, verifying=verify, has_copies=has_extra_copies
+    )
+    stage_nodes = {stage.name: [h.name for role in stage.roles for h in inventory.group(role)] for stage in stages}
+    arguments: dict[str, object] = {"nodes": request.nodes, "only": request.only, "verify": verify}
+    if request.removed:
+        arguments["removed"] = request.removed
+    with record_run(
+        workspace,
+        "up",
+        stage_names,
+        arguments=arguments,
+        stage_nodes=stage_nodes,
+        plain=request.plain,
+        detail=request.detail,
+    ) as run:
+        outcome = up(
+            run,
+            only=request.only,
+            nodes=request.nodes,
+            verifying=verify,
+            debug=request.debug,
+            consent=consent,
+            to_remove=request.to_remove,
+            full=request.full,
+            may_delete=request.may_delete,
+        )
+        run.code = outcome.code
+        if verify and outcome.code == 0 and not (request.only or request.nodes):
+            progress.clear(workspace)
+    return run.folder, outcome

@@ -1,0 +1,1 @@
+"""Change the nodes of a running cluster: add, drain, remove, replace and upgrade them."""

@@ -1,0 +1,112 @@
+"""Perform the steps that all node changes share: edit the topology file, and apply the topology."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from cluster_cli.base.caller import emit, tell
+from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.events import Notice, TopologyApplied, TopologyEdited
+from cluster_cli.operations.apply import Request, apply
+from cluster_cli.operations.removed_nodes import removed_nodes
+from cluster_cli.operations.topology_change import TopologyChange
+from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.outcome import Outcome, report_outcome
+
+DRAINED = "drained"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Options:
+    """The part that all requests to change nodes have.
+
+    Attributes:
+        dry: Whether to only report what would be done.
+        applying: Whether to apply the changed topology to the nodes; false with --no-apply.
+        yes: Whether the user has agreed to everything in advance.
+    """
+
+    cluster: Path
+    dry: bool = False
+    applying: bool = True
+    yes: bool = False
+    plain: bool = False
+    debug: bool = False
+
+
+@dataclass
+class Result:
+    """The result of a command. The fields form its JSON output (docs/reference/up-json.md).
+
+    Attributes:
+        difference: The changed lines of the topology file.
+        up: The summary of the last run that applied the topology; None if nothing was applied.
+        uninstalled: What was removed from each machine.
+        remaining: For each node whose machine was unreachable, the services that are still installed there.
+    """
+
+    verb: str
+    nodes: Sequence[str]
+    difference: str = ""
+    code: Exit = Exit.OK
+    up: Mapping[str, Any] | None = None
+    uninstalled: list[Mapping[str, Any]] = field(default_factory=list)
+    remaining: dict[str, Sequence[str]] = field(default_factory=dict)
+
+
+def write_and_apply(workspace: Workspace, changed: TopologyChange, options: Options, result: Result) -> None:
+    """Report the diff, write the file, and apply the topology.
+
+    With --dry-run, stop after the diff. With --no-apply, stop after writing the file.
+    """
+    report_diff(changed, result)
+    if options.dry:
+        return
+    if changed.diff:
+        changed.write(workspace.paths.lock)
+    if options.applying:
+        apply_topology(options, result)
+
+
+def report_diff(changed: TopologyChange, result: Result) -> None:
+    """Report the changed lines of the topology file."""
+    result.difference = changed.diff
+    emit(TopologyEdited(changed.diff) if changed.diff else Notice(f"{changed.path.name} needs no change"))
+
+
+def apply_topology(
+    options: Options,
+    result: Result,
+    *,
+    removed: Sequence[str] = (),
+    only: Sequence[str] = (),
+    is_last: bool = True,
+) -> Outcome:
+    """Apply the topology, and report the result.
+
+    Args:
+        removed: The nodes that this command removed from the topology.
+        only: The stages (the steps of `cluster up`) to run; empty for all.
+        is_last: Whether this is the final step of a command that applies the topology several times. The nodes
+            are tested only after that step.
+    """
+    workspace = Workspace.open(options.cluster)
+    request = Request(
+        only=only,
+        verify=is_last,
+        to_remove=[node for node in removed_nodes(workspace) if node in removed] if removed else (),
+        removed=removed,
+        plain=options.plain,
+        debug=options.debug,
+        replace_services=options.yes,
+    )
+    try:
+        folder, outcome = apply(workspace, request)
+    except ClusterError:
+        tell(f"{workspace.paths.topology} was changed, but is not applied yet")
+        raise
+    summary = report_outcome(workspace, folder, outcome)
+    emit(TopologyApplied(summary, is_last))
+    result.code, result.up = outcome.code, summary.document
+    return outcome
