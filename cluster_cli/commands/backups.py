@@ -26,7 +26,7 @@ def command(context: click.Context, cluster: Path, database: str | None, output:
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.backups import backup_tables, backups_document
-    from cluster_cli.operations.backups.nodes import backup_nodes, list_backups, resolve_selection
+    from cluster_cli.control.backup_nodes import backup_nodes, list_backups, resolve_selection
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.topology.database_copies import backup_nodes_of
 

@@ -2,12 +2,15 @@
 
 from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import click
 
 from cluster_cli.commands.completion import database_names
 from cluster_cli.commands.options import cluster_option, output_option, plain_option, yes_option
+
+if TYPE_CHECKING:
+    from cluster_cli.control.commands import Verb
 
 Function = TypeVar("Function", bound=Callable[..., Any])
 database_argument = click.argument("database", required=False, shell_complete=database_names)
@@ -22,7 +25,7 @@ def operation_options(function: Function) -> Function:
 
 
 def run_operation(
-    verb: str,
+    verb: "Verb",
     database: str | None,
     options: Mapping[str, Any],
     *,
@@ -33,8 +36,11 @@ def run_operation(
     output: str,
 ) -> None:
     """Run a database command, and print the result as JSON if requested."""
-    from cluster_cli.control.database.operation import Request, run_operation
+    from cluster_cli.control.operation import Request, run_operation
+    from cluster_cli.control.table import find_target
+    from cluster_cli.render.workspace import Workspace
 
-    result = run_operation(cluster, Request(verb, database, options, yes=yes, dry=dry, plain=plain))
+    target = find_target(Workspace.open(cluster), verb, database, options.get("node"), options.get("to"))
+    result = run_operation(target, Request(verb, options, yes=yes, dry=dry, plain=plain))
     if output == "json":
         click.echo(result.as_json(verb))

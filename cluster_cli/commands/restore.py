@@ -9,7 +9,7 @@ from cluster_cli.commands.database_options import dry_run_option
 from cluster_cli.commands.options import RenamedOption, cluster_option, output_option, plain_option, yes_option
 
 if TYPE_CHECKING:
-    from cluster_cli.operations.backups.nodes import Selection
+    from cluster_cli.control.backup_nodes import Selection
     from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult
     from cluster_cli.render.workspace import Workspace
 
@@ -155,7 +155,7 @@ def command(
     cluster restore uploads --to cluster                         files under backup.files.uploads
     cluster restore cluster --into shop-as-it-was                topology and secrets
     """
-    from cluster_cli.operations.backups.nodes import resolve_selection
+    from cluster_cli.control.backup_nodes import resolve_selection
     from cluster_cli.operations.backups.restoring import RestoreRequest
     from cluster_cli.render.workspace import Workspace
 

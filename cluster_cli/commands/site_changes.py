@@ -3,7 +3,7 @@
 import json
 from collections.abc import Callable, Collection, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -12,9 +12,8 @@ from cluster_cli.commands.database_options import operation_options
 from cluster_cli.commands.options import cluster_option, output_option
 
 if TYPE_CHECKING:
-    from cluster_cli.control.database.live import LiveShare
-    from cluster_cli.control.database.mode import Operation
-    from cluster_cli.operations.sites.caches import CacheSiteCommand
+    from cluster_cli.control.commands import SiteVerb
+    from cluster_cli.control.shares.live import LiveShare
 
 site_argument = click.argument("site", shell_complete=database_names)
 
@@ -44,10 +43,7 @@ def switch(site: str, **rest: Any) -> None:
     cluster site switch main-west          move the writes of database main to its second site
     cluster site switch east               move everything back to the nodes with `site: east`
     """
-    from cluster_cli.operations.sites import caches
-    from cluster_cli.operations.sites import switch as operation
-
-    run_on_sites("site-switch", operation, operation, caches.Switch(site), site, {}, **rest)
+    run_on_sites("site-switch", site, {}, **rest)
 
 
 @click.command(short_help="Move the writes to a site after the other site was lost.")
@@ -83,10 +79,7 @@ def promote(site: str, **rest: Any) -> None:
     cluster site promote west --dry-run    show the state, and what would be missing
     cluster site promote west
     """
-    from cluster_cli.operations.sites import caches
-    from cluster_cli.operations.sites import promote as operation
-
-    run_on_sites("site-promote", operation, operation, caches.Promotion(site), site, {}, **rest)
+    run_on_sites("site-promote", site, {}, **rest)
 
 
 @click.command(short_help="Make a site a replica of the site that accepts writes.")
@@ -118,10 +111,7 @@ def rejoin(site: str, clone: bool, **rest: Any) -> None:
     cluster site rejoin east --dry-run     show the state, and the number of unreplicated writes
     cluster site rejoin east
     """
-    from cluster_cli.operations.sites import rejoin as operation
-    from cluster_cli.operations.sites import shares
-
-    run_on_sites("site-rejoin", operation, shares, None, site, {"clone": clone}, **rest)
+    run_on_sites("site-rejoin", site, {"clone": clone}, **rest)
 
 
 @click.command(short_help="Show the unreplicated writes that `rejoin` exported.")
@@ -150,13 +140,14 @@ def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
     cluster site writes main --sql | grep '^###'              show every changed row
     cluster site writes main --sql | cluster db shell main-west    apply the writes to the active site
     """
-    from cluster_cli.control.database.live import LiveDatabase, LiveShare
-    from cluster_cli.operations.sites.extra_writes import print_file, saved_writes, summary_lines
-    from cluster_cli.operations.sites.selection import resolve_site_name
+    from cluster_cli.control.database.live import LiveDatabase
+    from cluster_cli.control.database.sites.extra_writes import print_file, saved_writes, summary_lines
+    from cluster_cli.control.shares.live import LiveShare
+    from cluster_cli.control.table import find_site_targets
     from cluster_cli.render.workspace import Workspace
 
     workspace = Workspace.open(cluster)
-    name, *others = resolve_site_name(workspace.topology, site)
+    name, *others = (target.live.name for target in find_site_targets(workspace, "site-rejoin", site))
     if others:
         raise click.UsageError(f"{site} has several databases or shares; name one: {', '.join([name, *others])}")
     if name not in workspace.topology.databases:
@@ -181,7 +172,7 @@ def writes(site: str, sql: bool, cluster: Path, output: str) -> None:
 def show_saved_files(live: "LiveShare", output: str) -> None:
     """List the files that were saved when a share's site rejoined. Raises ClusterError if there are none."""
     from cluster_cli.base.errors import ClusterError
-    from cluster_cli.operations.sites.shares import saved_files, summary_lines
+    from cluster_cli.control.shares.copies import saved_files, summary_lines
 
     if not (saved := saved_files(live)):
         hint = f"files are saved when a site becomes a replica; to wait for that: cluster site rejoin {live.name}"
@@ -197,10 +188,7 @@ def show_saved_files(live: "LiveShare", output: str) -> None:
 
 
 def run_on_sites(
-    verb: str,
-    database_operation: object,
-    share_operation: object,
-    cache_operation: "CacheSiteCommand | None",
+    verb: "SiteVerb",
     site: str,
     options: Mapping[str, Any],
     *,
@@ -209,25 +197,21 @@ def run_on_sites(
     **rest: bool,
 ) -> None:
     """Run a command on each database, share and cache that `site` names. JSON output has one document for each."""
-    from cluster_cli.control.database.operation import Request, run_operation
-    from cluster_cli.operations.sites.selection import caches_at, resolve_site_name
+    from cluster_cli.control.operation import Request, run_operation
+    from cluster_cli.control.table import find_site_targets
     from cluster_cli.render.workspace import Workspace
 
-    topology = Workspace.open(cluster).topology
-    names = resolve_site_name(topology, site, allow_caches=bool(cache_operation))
-    operations = {name: database_operation if name in topology.databases else share_operation for name in names}
-    if cache_operation:
-        operations |= dict.fromkeys(caches_at(topology, site), cache_operation)
+    targets = {target.live.name: target for target in find_site_targets(Workspace.open(cluster), verb, site)}
 
     def run(name: str) -> None:
-        result = run_operation(cluster, Request(verb, name, options, **rest), cast("Operation", operations[name]))
+        result = run_operation(targets[name], Request(verb, options, **rest))
         if output == "json":
             click.echo(result.as_json(verb))
 
-    if verb == "site-promote" and len(operations) > 1:
-        run_despite_failures(operations, run)
+    if verb == "site-promote" and len(targets) > 1:
+        run_despite_failures(targets, run)
     else:
-        for name in operations:
+        for name in targets:
             run(name)
 
 

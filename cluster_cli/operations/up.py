@@ -108,7 +108,7 @@ def up(
     stages = stages_for(set(workspace.render().groups()), tuple(only), workspace.stages)
     has_sites = "sites" in {stage.name for stage in stages}
     if has_sites:
-        from cluster_cli.operations.sites.new_sites import fill_empty_sites, finish_copies  # slow to import
+        from cluster_cli.control.database.sites.new_sites import fill_empty_sites, finish_copies  # slow to import
 
         finish_copies(run, reachable)
     inspection = inspect_nodes(run, reachable, [stage.name for stage in stages])
@@ -135,7 +135,7 @@ def up(
     if has_sites and not outcome.converged.failed and not is_rebuild:  # a rebuild restores the data first
         fill_empty_sites(run, reachable)
     if "shares" in {stage.name for stage in stages} and not outcome.converged.failed:
-        from cluster_cli.operations.sites.shares import wait_for_shares  # slow to import
+        from cluster_cli.control.shares.copies import wait_for_shares  # slow to import
 
         wait_for_shares(workspace, reachable)
     if "ssh_trust" in {stage.name for stage in stages}:

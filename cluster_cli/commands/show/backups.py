@@ -10,7 +10,7 @@ from rich.text import Text
 from cluster_cli.base.counts import count, format_size
 from cluster_cli.base.durations import short_duration
 from cluster_cli.commands.show.columns import Cell, Columns, header_row
-from cluster_cli.operations.backups.nodes import Selection
+from cluster_cli.control.backup_nodes import Selection
 from cluster_cli.services.backup.status import DATABASE_KINDS, FILE_KINDS, Backups
 
 Document = Mapping[str, Any]

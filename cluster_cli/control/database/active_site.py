@@ -2,8 +2,8 @@
 
 from cluster_cli.contract.site_reports import PROGRAM, Reports, report_command
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.plan import refusal_error
-from cluster_cli.control.database.questions import collect_outcomes
+from cluster_cli.control.live import collect_outcomes
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.topology.site_pairs import pair_of
 
 

@@ -13,7 +13,7 @@ from cluster_cli.base.outcome import Outcome
 from cluster_cli.control.database.active_site import wake_site
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.old_connections import close_old_connections
-from cluster_cli.control.database.plan import refusal_error
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.services.database.frontends import WRITE
 from cluster_cli.topology.site_pairs import first_site, writer_candidates
 

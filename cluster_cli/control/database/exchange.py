@@ -11,12 +11,12 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
+from cluster_cli.control.backup_nodes import BACKUP_PROGRAM
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.nodes import ssh
 from cluster_cli.nodes.step_result import parse_step_result
 from cluster_cli.services.database.restore_note import Note, from_document
 
-BACKUP_PROGRAM = "python3 -B /usr/local/lib/cluster/backup"  # on backup nodes
 EXCHANGE_PROGRAM = "python3 -I /usr/local/lib/cluster/exchanger"
 STEP_SECONDS, COPY_SECONDS = 900.0, 86400.0
 MEBIBYTE = 1 << 20

@@ -2,7 +2,7 @@
 
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode, require_support
-from cluster_cli.control.database.plan import Plan
+from cluster_cli.control.plan import Plan
 
 
 def make_plan(live: LiveDatabase, to: str | None, accept_loss: bool) -> Plan:

@@ -4,7 +4,7 @@ from cluster_cli.control.database.active_site import refuse_passive
 from cluster_cli.control.database.fence_file import write_fence
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
-from cluster_cli.control.database.plan import Plan, refusal_error
+from cluster_cli.control.plan import Plan, refusal_error
 
 
 def make_plan(live: LiveDatabase) -> Plan:

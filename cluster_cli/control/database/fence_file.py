@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.plan import refusal_error
-from cluster_cli.control.database.questions import collect_outcomes
+from cluster_cli.control.live import collect_outcomes
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.status import FENCE_FILES
 

@@ -2,11 +2,12 @@
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Protocol
+from typing import Any
 
+from cluster_cli.control.commands import Operation
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.plan import Plan, Preparation
 from cluster_cli.control.database.restored_position import RestoredPosition
+from cluster_cli.control.plan import Plan, Preparation
 from cluster_cli.topology.databases import DATABASE_PORT
 
 Evidence = tuple[str, ...]  # one line about the state of each node
@@ -219,16 +220,6 @@ class Readmission:
     check_joined: Callable[[LiveDatabase, str], None] = lambda _live, _node: None
 
 
-class Operation(Protocol):
-    """A module that implements a database command. `make_plan` gets a `LiveDatabase` and the command's options."""
-
-    @property
-    def make_plan(self) -> Callable[..., Plan]: ...
-
-    @property
-    def carry_out(self) -> Callable[[LiveDatabase, Plan], None]: ...
-
-
 @dataclass(frozen=True)
 class Mode:
     """A replication mode, with its functions for each command. A field is None if the mode lacks that command.
@@ -247,7 +238,7 @@ class Mode:
     hold: HoldAndRelease | None = None
     rejoin: Rejoin | None = None
     recovery: Recovery | None = None
-    failover: Operation | None = None
+    failover: Operation[LiveDatabase] | None = None
     missing_commands: Mapping[str, tuple[str, str]] = field(default_factory=dict)
     recovery_command: str = "cluster recover"
     peer_port: int = DATABASE_PORT

@@ -2,7 +2,7 @@
 
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
-from cluster_cli.control.database.plan import Plan, refusal_error, refuse_unknown_nodes
+from cluster_cli.control.plan import Plan, refusal_error, refuse_unknown_nodes
 
 
 def make_plan(live: LiveDatabase, node: str) -> Plan:

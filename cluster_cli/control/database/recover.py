@@ -3,7 +3,7 @@
 from cluster_cli.control.database.balancers import refuse_reachable
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode, require_support
-from cluster_cli.control.database.plan import Plan, refusal_error, refuse_unknown_nodes
+from cluster_cli.control.plan import Plan, refusal_error, refuse_unknown_nodes
 
 
 def make_plan(live: LiveDatabase, without: tuple[str, ...]) -> Plan:

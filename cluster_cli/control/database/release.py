@@ -2,7 +2,7 @@
 
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import hold_functions
-from cluster_cli.control.database.plan import Plan, refusal_error
+from cluster_cli.control.plan import Plan, refusal_error
 
 
 def make_plan(live: LiveDatabase, node: str) -> Plan:

@@ -11,7 +11,7 @@ from cluster_cli.control.database import balancers
 from cluster_cli.control.database.fence_file import refuse_during_restore
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
-from cluster_cli.control.database.plan import Plan, refusal_error, refuse_unknown_nodes
+from cluster_cli.control.plan import Plan, refusal_error, refuse_unknown_nodes
 from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.render import edit
 from cluster_cli.render.workspace import Workspace

@@ -6,10 +6,10 @@ from pathlib import Path
 
 from cluster_cli.control.database import balancers
 from cluster_cli.control.database.active_site import active_site
-from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.operation import Request, database_name
-from cluster_cli.control.database.plan import refusal_error
-from cluster_cli.control.database.questions import collect_outcomes
+from cluster_cli.control.database.live import LiveDatabase, databases
+from cluster_cli.control.live import collect_outcomes
+from cluster_cli.control.plan import refusal_error
+from cluster_cli.control.selection import select_instance
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_command
@@ -23,10 +23,8 @@ def open_shell(cluster: Path, database: str | None, node: str | None) -> int:
     Raises ClusterError if there is no such database or node, or if no node accepts writes.
     """
     workspace = Workspace.open(cluster)
-    options = {"node": workspace.host(node).name} if node else {}
-    name = database_name(workspace, Request("shell", database, options))
-    live = LiveDatabase(name, workspace.topology.databases[name], workspace)
-    target_node = node or find_writer(live)
+    live = select_instance(databases(workspace), "database", database, node and workspace.host(node).name)
+    name, target_node = live.name, node or find_writer(live)
     is_terminal = sys.stdin.isatty()
     sudo = "sudo -n " if live.host(target_node).vars["ansible_become"] else ""
     socket = f" --socket=/run/mysqld/{name}.sock" if target_node in live.database.standby else ""

@@ -4,7 +4,7 @@ import time
 
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
-from cluster_cli.control.database.plan import Plan, refusal_error, refuse_unknown_nodes
+from cluster_cli.control.plan import Plan, refusal_error, refuse_unknown_nodes
 
 CATCH_UP_SECONDS = 10.0
 POLL_SECONDS = 0.3

@@ -13,10 +13,10 @@ from cluster_cli.base.counts import format_size
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.control.database import balancers
-from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.operation import Request, database_name
-from cluster_cli.control.database.plan import refusal_error, refuse_unknown_nodes
-from cluster_cli.control.database.questions import collect_outcomes
+from cluster_cli.control.database.live import LiveDatabase, databases
+from cluster_cli.control.live import collect_outcomes
+from cluster_cli.control.plan import refusal_error, refuse_unknown_nodes
+from cluster_cli.control.selection import select_instance
 from cluster_cli.operations.backups import dump_stream
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs.run import Run, record_run
@@ -124,9 +124,7 @@ def dump(workspace: Workspace, request: DumpRequest) -> DumpResult:
     Raises ClusterError with exit code 2 for an invalid name or file, 1 if no node is suitable or the dump fails,
     and 4 if the connection is lost.
     """
-    name = database_name(
-        workspace, Request("dump", request.database, {"node": request.node} if request.node else {})
-    )
+    name = select_instance(databases(workspace), "database", request.database, request.node).name
     live, target = (
         LiveDatabase(name, workspace.topology.databases[name], workspace),
         new_dump_path(request.into, name),

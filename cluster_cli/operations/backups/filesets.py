@@ -17,12 +17,12 @@ from cluster_cli.base.files import sync_directory
 from cluster_cli.base.paths import private_directory
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import Snapshots
-from cluster_cli.control.database.exchange import BACKUP_PROGRAM, start_piped
+from cluster_cli.control.backup_nodes import BACKUP_PROGRAM, list_backups
+from cluster_cli.control.database.exchange import start_piped
 from cluster_cli.nodes import ssh
 from cluster_cli.nodes.step_result import parse_step_result
 from cluster_cli.operations.backups.bundle import refuse_not_empty
 from cluster_cli.operations.backups.empty_members import prepare_empty_members, refuse_undo_without_majority
-from cluster_cli.operations.backups.nodes import list_backups
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult, source_node
 from cluster_cli.operations.backups.stopped_services import service_stopped
 from cluster_cli.render.workspace import Workspace

@@ -14,15 +14,15 @@ import click
 
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.control.backup_nodes import backup_nodes, list_backups, selected_databases
 from cluster_cli.control.database import exchange
 from cluster_cli.control.database.active_site import refuse_passive
 from cluster_cli.control.database.exchange import data_states, find_note, run_step
 from cluster_cli.control.database.fence_file import is_fenced
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
-from cluster_cli.control.database.operation import progress_reporter, role_applier
-from cluster_cli.control.database.questions import collect_outcomes
-from cluster_cli.operations.backups.nodes import backup_nodes, list_backups, selected_databases
+from cluster_cli.control.live import collect_outcomes
+from cluster_cli.control.progress import in_run
 from cluster_cli.operations.backups.restoring import (
     NodeRequest,
     RestoreRequest,
@@ -261,7 +261,7 @@ def run_stages(
                 hint="check the state before you try again: cluster status",
             )
         source = next(host for host in backup_nodes(workspace) if host.name == note.source)
-        live_in_run = replace(live, report=progress_reporter(run, "restore"), apply=role_applier(run))
+        live_in_run = in_run(live, run, "restore")
         job = Job(run, live_in_run, source, note, restore_point, {})
         for name, title, stage in stages:
             stage_start = monotonic()

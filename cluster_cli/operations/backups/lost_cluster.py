@@ -6,10 +6,10 @@ from pathlib import Path
 
 from cluster_cli.base.caller import ask_secret, tell
 from cluster_cli.base.events import RunSummary
+from cluster_cli.control.database.sites import new_sites
 from cluster_cli.operations.backups import rebuild, recovery_sheet, s3
 from cluster_cli.operations.existing import data_machines
 from cluster_cli.operations.existing.consent import Consent
-from cluster_cli.operations.sites import new_sites
 from cluster_cli.operations.up import CONTACT, VERIFY, planned_stage_names, up, verify_run
 from cluster_cli.render.stages import stages_for
 from cluster_cli.runs.outcome import report_outcome

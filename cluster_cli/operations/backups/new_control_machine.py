@@ -8,10 +8,10 @@ import tempfile
 from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.control.backup_nodes import parse_reply
 from cluster_cli.nodes.ssh import CommandResult, shell_quote
 from cluster_cli.operations.backups import copies
 from cluster_cli.operations.backups.bundle import KNOWN_HOSTS, refuse_not_empty, restore_bundle
-from cluster_cli.operations.backups.nodes import parse_reply
 from cluster_cli.operations.backups.own_files import decrypt_bundle
 from cluster_cli.operations.backups.rebuild import install_host_keys
 from cluster_cli.render.workspace import Workspace

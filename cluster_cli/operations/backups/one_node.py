@@ -14,15 +14,15 @@ import click
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
+from cluster_cli.control.backup_nodes import backup_nodes, selected_databases
 from cluster_cli.control.database import exchange, readmit
 from cluster_cli.control.database.exchange import MEBIBYTE, DataState, run_step
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
-from cluster_cli.control.database.plan import Plan, refuse_unknown_nodes
 from cluster_cli.control.database.restored_position import RestoredPosition
+from cluster_cli.control.plan import Plan, refuse_unknown_nodes
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups.in_place import run_stages, selected_database
-from cluster_cli.operations.backups.nodes import backup_nodes, selected_databases
 from cluster_cli.operations.backups.one_node_stages import DELETE, RESTORE, UNDO
 from cluster_cli.operations.backups.restoring import (
     NodeRequest,

@@ -9,11 +9,11 @@ import click
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
+from cluster_cli.control.backup_nodes import run_unit, selected_databases, ssh_run
 from cluster_cli.control.database.exchange import start_piped
 from cluster_cli.control.database.live import CLIENTS, LiveDatabase
 from cluster_cli.control.database.shell import find_writer
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.backups.nodes import run_unit, selected_databases, ssh_run
 from cluster_cli.operations.backups.restoring import (
     RestoreRequest,
     RestoreResult,

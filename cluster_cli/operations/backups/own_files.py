@@ -12,7 +12,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.secret_names import RECOVERY_KEY
-from cluster_cli.control.database.exchange import BACKUP_PROGRAM
+from cluster_cli.control.backup_nodes import BACKUP_PROGRAM, parse_reply
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import copies
 from cluster_cli.operations.backups.bundle import (
@@ -25,7 +25,6 @@ from cluster_cli.operations.backups.bundle import (
     refuse_not_empty,
     restore_bundle,
 )
-from cluster_cli.operations.backups.nodes import parse_reply
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run, record_run

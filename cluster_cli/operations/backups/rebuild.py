@@ -20,13 +20,13 @@ from cluster_cli.base.events import Step
 from cluster_cli.base.files import replace as write
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.secret_names import backup_repository
+from cluster_cli.control.backup_nodes import backup_nodes, list_backups
 from cluster_cli.control.database.active_site import active_site
 from cluster_cli.control.database.exchange import data_states, find_note, start_piped
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import filesets, in_place, s3
 from cluster_cli.operations.backups.bundle import KNOWN_HOSTS, restore_bundle
-from cluster_cli.operations.backups.nodes import backup_nodes, list_backups
 from cluster_cli.operations.backups.recovery_sheet import UNKNOWN_NODE, Keys
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult, node_request, plan_on_node
 from cluster_cli.operations.backups.store import (

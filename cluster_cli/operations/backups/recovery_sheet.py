@@ -14,7 +14,7 @@ from pathlib import Path
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.files import write_temporary
 from cluster_cli.contract.secret_names import backup_repository
-from cluster_cli.operations.backups.nodes import backup_nodes
+from cluster_cli.control.backup_nodes import backup_nodes
 from cluster_cli.operations.backups.own_files import copy_hosts, fetch_bundle, recovery_key
 from cluster_cli.operations.backups.s3 import Credentials, bucket_credentials
 from cluster_cli.render.workspace import Workspace

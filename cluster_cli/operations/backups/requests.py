@@ -6,7 +6,7 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
-from cluster_cli.operations.backups.nodes import Notify, run_unit, ssh_run
+from cluster_cli.control.backup_nodes import Notify, run_unit, ssh_run
 
 REQUESTS_DIR = "/var/lib/cluster-backup/requests"
 # A shell command that stores the request, and prints either the stored file or the error.

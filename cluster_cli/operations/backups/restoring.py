@@ -12,9 +12,15 @@ import click
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
-from cluster_cli.control.database.exchange import BACKUP_PROGRAM
+from cluster_cli.control.backup_nodes import (
+    BACKUP_PROGRAM,
+    backup_nodes,
+    parse_reply,
+    run_unit,
+    selected_databases,
+    ssh_run,
+)
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.backups.nodes import backup_nodes, parse_reply, run_unit, selected_databases, ssh_run
 from cluster_cli.operations.backups.requests import run_request
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run, record_run

@@ -12,9 +12,9 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import snapshots_by_name
+from cluster_cli.control.backup_nodes import backup_nodes, resolve_selection, run_unit
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import own_files
-from cluster_cli.operations.backups.nodes import backup_nodes, resolve_selection, run_unit
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs.run import Run, record_run
 from cluster_cli.topology.backup import OWN_FILES

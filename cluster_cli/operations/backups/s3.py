@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.operations.backups.nodes import backup_nodes
+from cluster_cli.control.backup_nodes import backup_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.fields import HOST

@@ -12,23 +12,22 @@ A restore starts a new "history". Backups and binary logs from before the restor
 from after it.
 """
 
-import json
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
+from cluster_cli.control.backup_nodes import backup_nodes, fetch_binlogs, run_unit
 from cluster_cli.control.database import exchange, unfence
 from cluster_cli.control.database.active_site import delete_site_history
-from cluster_cli.control.database.exchange import BACKUP_PROGRAM, data_states, run_step, run_step_on_all
+from cluster_cli.control.database.backup_history import mark_new_history, start_full_backups
+from cluster_cli.control.database.exchange import data_states, run_step, run_step_on_all
 from cluster_cli.control.database.fence_file import is_fenced, remove_fence, write_fence
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
 from cluster_cli.control.database.restored_position import RestoredPosition
-from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups.gtid_numbers import MILLION
-from cluster_cli.operations.backups.nodes import backup_nodes, fetch_binlogs, parse_reply, run_unit, ssh_run
 from cluster_cli.operations.backups.restoring import NodeRequest, restore_to_scratch
 from cluster_cli.operations.backups.used_gtids import next_sequence, used_gtids
 from cluster_cli.runs.run import Run
@@ -38,7 +37,6 @@ from cluster_cli.topology.names import domain_id
 from cluster_cli.topology.site_pairs import pair_of
 from cluster_node.mysql.gtid_sets import GtidSet
 
-MARK_SECONDS = 600.0
 ENGINE_NAMES = {"mariadb": "MariaDB", "mysql": "MySQL"}
 
 
@@ -243,24 +241,6 @@ def stop_servers(live: LiveDatabase) -> None:
     run_step_on_all(live, live.nodes, "stop")
 
 
-def mark_new_history(live: LiveDatabase, to: str, seed: str) -> None:
-    """Record on every backup node that the data was replaced. Raises ClusterError if a node fails.
-
-    Args:
-        to: A description of the new data, for example the restored position.
-        seed: The first node to get the data.
-    """
-    text = json.dumps({"to": to, "node": seed})
-    for host in backup_nodes(live.workspace, live.name):
-        output = ssh.run(host, f"{BACKUP_PROGRAM} mark {live.name}", stdin=text, timeout=MARK_SECONDS)
-        if "why" in (reply := parse_reply(output)):
-            raise ClusterError(
-                f"{host.name} could not record that the data of {live.name} was replaced",
-                why=reply["why"],
-                hint="fix the cause, then run the same command again to continue",
-            )
-
-
 def start_with_restored_data(job: Job) -> None:
     """Start the seed, and copy its data to enough nodes so that a write survives the loss of a node."""
     live, note = job.live, job.note
@@ -338,24 +318,6 @@ def copy_to_others(job: Job) -> None:
         join_nodes(live, live.nodes)
     job.update_note(phase=notes.RESTORED)
     start_full_backups(live)
-
-
-def start_full_backups(live: LiveDatabase) -> None:
-    """Start full backups of the current data."""
-    for host in backup_nodes(live.workspace, live.name):
-        ssh_run(host, f"systemctl start --no-block cluster-backup@full:{live.name}.service")
-    live.report(
-        "",
-        f"a full backup of {live.name} is running, because older backups cannot be combined with the new history",
-    )
-
-
-def wait_for_full_backups(live: LiveDatabase, seconds: int) -> None:
-    """Wait for the backups that `start_full_backups` started, for at most `seconds` on each backup node."""
-    running = f"systemctl list-jobs --no-legend cluster-backup@full:{live.name}.service | grep -q ."
-    for host in backup_nodes(live.workspace, live.name):
-        live.report(host.name, "making a full backup")
-        live.run(host.name, f"timeout {seconds} sh -c 'while {running}; do sleep 0.5; done'", seconds=seconds + 10)
 
 
 def put_back_data(job: Job) -> None:

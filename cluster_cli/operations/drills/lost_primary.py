@@ -13,8 +13,8 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database import failover
 from cluster_cli.control.database.active_site import active_site
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.operation import progress_reporter
 from cluster_cli.control.database.replication.nodes import NodeStates, node_states, writers
+from cluster_cli.control.progress import progress_reporter
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.guard import Guard, error_line
 from cluster_cli.operations.drills.node_fault import ImpossibleFaultError

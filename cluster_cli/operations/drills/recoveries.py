@@ -14,7 +14,7 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database.group_replication import recover
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Outage
-from cluster_cli.control.database.operation import progress_reporter
+from cluster_cli.control.progress import progress_reporter
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.primaries import resume_primary
 from cluster_cli.operations.drills.undo import Leftover

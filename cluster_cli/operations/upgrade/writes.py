@@ -1,14 +1,11 @@
 """Switch over to another primary before a node that accepts writes is stopped."""
 
-from dataclasses import replace
-
 from cluster_cli.contract.document import Document
-from cluster_cli.control.database.operation import Request, progress_reporter, resolve_target, role_applier
+from cluster_cli.control.progress import in_run
+from cluster_cli.control.table import find_target
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.runs.run import Run
 from cluster_cli.topology.model import Topology
-
-SWITCHOVER = "switchover"
 
 
 def services_to_switch_over(topology: Topology, document: Document, node: str) -> list[str]:
@@ -23,6 +20,6 @@ def switch_over_primaries(run: Run, stage: str, document: Document, node: str) -
     Raises ClusterError if no other node can become the primary now.
     """
     for name in services_to_switch_over(run.workspace.topology, document, node):
-        live, command = resolve_target(run.workspace, Request(SWITCHOVER, name, {"to": None}))
-        live = replace(live, report=progress_reporter(run, stage), apply=role_applier(run))
+        target = find_target(run.workspace, "switchover", name)
+        live, command = in_run(target.live, run, stage), target.operation
         command.carry_out(live, command.make_plan(live, to=None))

@@ -14,8 +14,8 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.commands.main import Session
 from cluster_cli.commands.site import command
-from cluster_cli.control.database import operation
-from cluster_cli.operations.sites import extra_writes
+from cluster_cli.control import operation
+from cluster_cli.control.database.sites import extra_writes
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
 
@@ -41,9 +41,9 @@ def workspace(monkeypatch):
 def test_only_a_promotion_continues_after_a_failure(monkeypatch, verb, code, expected):
     tried = []
 
-    def operate(_cluster, request, _module):
-        tried.append(request.database)
-        if request.database == "main-west":
+    def operate(target, _request):
+        tried.append(target.live.name)
+        if target.live.name == "main-west":
             raise ClusterError("the hook failed", hint="fix it", code=code)
 
     monkeypatch.setattr(operation, "run_operation", operate)

@@ -1,7 +1,7 @@
 """Read the state of all nodes of a Galera group in parallel."""
 
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.questions import collect_outcomes
+from cluster_cli.control.live import collect_outcomes
 from cluster_cli.services.database.galera_status import STATE_COMMAND, member
 from cluster_cli.services.database.status_rows import ServerRow
 

@@ -16,9 +16,9 @@ from cluster_cli.control.database.galera.incremental_transfer import (
 from cluster_cli.control.database.galera.nodes import describe_nodes, member_states
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Preconditions
-from cluster_cli.control.database.plan import refusal_error
-from cluster_cli.control.database.questions import collect_outcomes
 from cluster_cli.control.database.restored_position import RestoredPosition
+from cluster_cli.control.live import collect_outcomes
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.services.database.galera_status import is_healthy_member
 from cluster_cli.services.database.sql import MARIADB_COMMAND
 from cluster_node.mariadb import gtid

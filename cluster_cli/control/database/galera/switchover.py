@@ -4,7 +4,7 @@ from cluster_cli.control.database.balancers import current_writer, redirect_writ
 from cluster_cli.control.database.galera.nodes import describe_nodes, member_states
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Candidates
-from cluster_cli.control.database.plan import refusal_error
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.services.database.galera_status import is_healthy_member
 
 # A node counts as caught up if it has at most this many queued write sets, which take less than a second to apply.

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.questions import collect_outcomes
+from cluster_cli.control.live import collect_outcomes
 from cluster_cli.services.database.group_replication_status import (
     STATE_COMMAND,
     is_healthy_member,

@@ -25,9 +25,9 @@ from cluster_cli.control.database.group_replication.nodes import (
 )
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Preconditions
-from cluster_cli.control.database.plan import refusal_error
-from cluster_cli.control.database.questions import collect_outcomes
 from cluster_cli.control.database.restored_position import RestoredPosition
+from cluster_cli.control.live import collect_outcomes
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.services.database.group_replication_status import is_healthy_member
 from cluster_cli.services.database.sql import PURGED_GTIDS_COMMAND
 from cluster_cli.services.database.status_rows import ServerRow

@@ -14,7 +14,7 @@ from cluster_cli.control.database.group_replication.nodes import (
 )
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Outage
-from cluster_cli.control.database.plan import Plan, refusal_error
+from cluster_cli.control.plan import Plan, refusal_error
 from cluster_cli.services.database.group_replication_status import is_healthy_member, is_primary
 from cluster_cli.services.database.status_rows import ServerRow
 from cluster_node.mysql.group import DELETE_RELAY_LOG, OFFLINE, RECEIVED_GTIDS_QUERY

@@ -16,7 +16,7 @@ from cluster_cli.control.database.group_replication.nodes import (
 )
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Comparison
-from cluster_cli.control.database.plan import Plan, refusal_error, refuse_unknown_nodes
+from cluster_cli.control.plan import Plan, refusal_error, refuse_unknown_nodes
 from cluster_cli.services.database.status_rows import ServerRow
 from cluster_cli.topology.databases import DATABASE_PORT
 from cluster_node.mysql.gtid_sets import GtidSet, union

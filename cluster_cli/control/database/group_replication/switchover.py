@@ -5,7 +5,7 @@ from cluster_cli.control.database.balancers import pause_writes, redirect_writes
 from cluster_cli.control.database.group_replication.nodes import describe_nodes, find_primary, member_states
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Candidates
-from cluster_cli.control.database.plan import refusal_error
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.services.database.group_replication_status import is_healthy_member
 from cluster_cli.topology.site_pairs import pair_of
 

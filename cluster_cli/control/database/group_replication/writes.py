@@ -6,7 +6,7 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database.group_replication.nodes import describe_nodes, find_primary, member_states
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import WriteState
-from cluster_cli.control.database.plan import refusal_error
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.topology.site_pairs import pair_of
 
 TIMEOUT_SECONDS = 30.0  # long, because setting super_read_only waits for running writes to finish

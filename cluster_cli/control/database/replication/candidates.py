@@ -6,8 +6,8 @@ from cluster_cli.base.haproxy import haproxy_servers
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.control.database.balancers import write_backend
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.plan import refusal_error
 from cluster_cli.control.database.replication.nodes import NodeStates, describe_nodes, most_common_source, writers
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.services.database.replication_node import NodeState, nodes_without_delay
 from cluster_node.mysql import positions
 

@@ -4,8 +4,8 @@ from typing import Any
 
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import ApplierState
-from cluster_cli.control.database.plan import refusal_error, refuse_unknown_nodes
 from cluster_cli.control.database.replication import nodes
+from cluster_cli.control.plan import refusal_error, refuse_unknown_nodes
 
 TIMEOUT_SECONDS = 1800  # long, because the node checks all received changes before it resumes applying them
 

@@ -8,9 +8,8 @@ primary applies its relay log before it accepts writes.
 from collections.abc import Mapping, Sequence
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.control.database.background import run_with_progress
+from cluster_cli.control.background import run_with_progress
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.plan import Plan, refusal_error, refuse_unknown_nodes
 from cluster_cli.control.database.replication.candidates import (
     best_candidate,
     comparable_nodes,
@@ -20,6 +19,7 @@ from cluster_cli.control.database.replication.candidates import (
 )
 from cluster_cli.control.database.replication.nodes import describe_nodes, node_states, run_step
 from cluster_cli.control.database.replication.switchover import redirect
+from cluster_cli.control.plan import Plan, refusal_error, refuse_unknown_nodes
 from cluster_cli.render.workspace import command_line
 from cluster_cli.services.database.replication_node import NodeState, nodes_without_delay
 from cluster_node.mysql import positions

@@ -7,7 +7,6 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database.exchange import run_step as exchange_step
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Preconditions
-from cluster_cli.control.database.plan import refusal_error
 from cluster_cli.control.database.replication import logs
 from cluster_cli.control.database.replication.nodes import (
     NodeStates,
@@ -19,6 +18,7 @@ from cluster_cli.control.database.replication.nodes import (
 )
 from cluster_cli.control.database.replication.rejoin import START_SECONDS, set_delay
 from cluster_cli.control.database.restored_position import RestoredPosition
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.services.database.replication_node import NodeState
 from cluster_cli.services.database.sql import MARIADB_COMMAND, PURGED_GTIDS_COMMAND

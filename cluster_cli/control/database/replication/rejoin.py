@@ -5,10 +5,9 @@ import time
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.control.database.background import run_with_progress
+from cluster_cli.control.background import run_with_progress
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Comparison
-from cluster_cli.control.database.plan import Plan, Preparation, refusal_error, refuse_unknown_nodes
 from cluster_cli.control.database.replication.nodes import (
     NodeStates,
     describe_nodes,
@@ -18,6 +17,7 @@ from cluster_cli.control.database.replication.nodes import (
     writer_problem,
     writers,
 )
+from cluster_cli.control.plan import Plan, Preparation, refusal_error, refuse_unknown_nodes
 from cluster_cli.services.database.replication_node import NodeState, nodes_without_delay
 from cluster_cli.services.database.replication_status import PROGRAM
 from cluster_node.mysql import positions

@@ -6,7 +6,6 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.control.database.balancers import pause_writes, redirect_writes
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Candidates
-from cluster_cli.control.database.plan import refusal_error
 from cluster_cli.control.database.replication.nodes import (
     NodeStates,
     describe_nodes,
@@ -15,6 +14,7 @@ from cluster_cli.control.database.replication.nodes import (
     writer_problem,
     writers,
 )
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT, NodeState, nodes_without_delay
 from cluster_node.mysql import positions
 

@@ -4,7 +4,6 @@ from collections.abc import Sequence
 
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import WriteState
-from cluster_cli.control.database.plan import refusal_error
 from cluster_cli.control.database.replication.nodes import (
     NodeStates,
     describe_nodes,
@@ -14,6 +13,7 @@ from cluster_cli.control.database.replication.nodes import (
     run_step,
     writers,
 )
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT
 from cluster_node.mysql import positions
 

@@ -5,7 +5,7 @@ from typing import Any
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import ApplierState
-from cluster_cli.control.database.plan import refusal_error
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.nodes.step_result import parse_step_result
 from cluster_cli.services.database.standby_status import PROGRAM, STATE_COMMAND, member, parse_reports
 

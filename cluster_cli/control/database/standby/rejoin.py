@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from cluster_cli.control.database.background import run_with_progress
+from cluster_cli.control.background import run_with_progress
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Comparison
-from cluster_cli.control.database.plan import Plan, refusal_error
 from cluster_cli.control.database.standby.nodes import run_step, standby_state
+from cluster_cli.control.plan import Plan, refusal_error
 from cluster_cli.services.database.standby_status import is_replicating
 
 COPY_SECONDS = 86400

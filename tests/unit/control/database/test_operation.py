@@ -11,10 +11,11 @@ import pytest
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.haproxy import stick_table_server
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.control.database import failover, operation, recover, switchover
+from cluster_cli.control import progress
+from cluster_cli.control.database import failover, recover, switchover
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.operation import Request, database_name, refuse_changed_risk
-from cluster_cli.control.database.plan import Plan
+from cluster_cli.control.operation import refuse_changed_risk
+from cluster_cli.control.plan import Plan
 from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.render.load import parse
 from cluster_cli.runs.runner import ConvergeResult
@@ -40,6 +41,7 @@ class FakeDatabase:
     answers: dict[str, str | None]
     table: str = TABLE.format(1)
     stat: str = ""
+    kind = "database"
     name: str = "main"
     database: Database = field(default_factory=lambda: TOPOLOGY.databases["main"])
     nodes: tuple[str, ...] = ("db1", "db2", "db3")
@@ -143,30 +145,8 @@ def test_galera_needs_no_failover_command() -> None:
     assert caught.value.code == Exit.USAGE
 
 
-@dataclass
-class FakeWorkspace:
-    """A workspace with only a topology."""
-
-    topology: Any = TOPOLOGY
-
-
-@pytest.mark.parametrize(
-    ("database", "options", "found"),
-    [("main", {}, "main"), (None, {}, "main"), (None, {"node": "db2"}, "main")],
-)
-def test_the_database_is_given_or_inferred(database: str | None, options: dict[str, Any], found: str) -> None:
-    assert database_name(cast("Any", FakeWorkspace()), Request("switchover", database, options)) == found
-
-
-@pytest.mark.parametrize(("database", "options"), [("mian", {}), (None, {"node": "lb1"})])
-def test_an_unknown_database_is_a_usage_error(database: str | None, options: dict[str, Any]) -> None:
-    with pytest.raises(ClusterError) as caught:
-        database_name(cast("Any", FakeWorkspace()), Request("switchover", database, options))
-    assert caught.value.code == Exit.USAGE
-
-
 def test_an_interrupted_role_ends_the_command_as_interrupted(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(operation, "stages_for", lambda *_: [])
-    monkeypatch.setattr(operation, "converge", lambda *_, **__: ConvergeResult(interrupted=True))
+    monkeypatch.setattr(progress, "stages_for", lambda *_: [])
+    monkeypatch.setattr(progress, "converge", lambda *_, **__: ConvergeResult(interrupted=True))
     with pytest.raises(KeyboardInterrupt):
-        operation.role_applier(MagicMock())(["db1"], {})
+        progress.role_applier(MagicMock(), "database")(["db1"], {})

@@ -59,6 +59,7 @@ class FakeDatabase:
     path: Path = Path("topology.yml")
     reached: tuple[tuple[str, str], ...] = ()
     free: tuple[str, ...] = ("free1", "free2")
+    kind = "database"
     name: str = "main"
     messages: list[str] = field(default_factory=list)
 

@@ -2,7 +2,7 @@
 
 import json
 
-from cluster_cli.operations.backups.nodes import job_outcome
+from cluster_cli.control.backup_nodes import job_outcome
 
 
 def test_a_result_that_the_journal_split_is_joined() -> None:

@@ -6,8 +6,9 @@ from typing import Any
 import pytest
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.control import backup_nodes
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.backups import nodes, requests
+from cluster_cli.operations.backups import requests
 
 HOST: Any = type("Host", (), {"name": "bak1"})()
 OLD, NEW = {"at": "2026-10-27 12:00:00"}, {"at": "2026-11-27 13:03:27"}
@@ -37,7 +38,7 @@ class BackupNode:
 
 def run_restore(node: BackupNode, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     monkeypatch.setattr(ssh, "run", node.run)
-    monkeypatch.setattr(nodes.time, "sleep", lambda _: None)
+    monkeypatch.setattr(backup_nodes.time, "sleep", lambda _: None)
     monkeypatch.setattr(requests, "run_unit", node.run_unit)
     return requests.run_request(HOST, "restore", "main", NEW, lambda *_: None)
 

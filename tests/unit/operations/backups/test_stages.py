@@ -193,7 +193,7 @@ def use_model(monkeypatch: pytest.MonkeyPatch) -> Callable[[DatabaseModel], None
             "mark_new_history": model.new_history, "join_nodes": model.join, "unfence": unfence,
             "get_mode": lambda live: replace(get_mode(live), readmission=unchecked),
             "restore_to_scratch": model.restore_to_scratch, "backup_nodes": lambda *_: (),
-            "run_unit": lambda *_: {}, "domain_id": lambda *_: 1,
+            "run_unit": lambda *_: {}, "domain_id": lambda *_: 1, "start_full_backups": lambda _: None,
         }.items():  # fmt: skip
             monkeypatch.setattr(stages, name, replacement)
         monkeypatch.setattr(stages.exchange, "store_note", model.store_note)

@@ -5,7 +5,8 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.control.database import cache, switchover
+from cluster_cli.control.caches import switchover as cache
+from cluster_cli.control.database import switchover
 from cluster_cli.operations.upgrade.writes import switch_over_primaries
 from cluster_cli.render.load import parse
 from tests.unit.operations.status_document import status_document

@@ -7,7 +7,7 @@ import pytest
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.commands.show.backups import backups_document, status_lines
-from cluster_cli.operations.backups.nodes import Selection
+from cluster_cli.control.backup_nodes import Selection
 from cluster_cli.operations.backups.recovery_sheet import ENGINE_STEPS
 from cluster_cli.operations.backups.restoring import RestoreRequest, node_request
 from cluster_cli.render.load import parse

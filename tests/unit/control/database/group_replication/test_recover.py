@@ -102,6 +102,7 @@ class FakeDatabase:
 
     answers: dict[str, str | None]
     stat: str = ""
+    kind = "database"
     name: str = "main"
     database: Database = field(default_factory=lambda: TOPOLOGY.databases["main"])
     nodes: tuple[str, ...] = tuple(UUIDS)

@@ -11,9 +11,10 @@ from typing import Any, cast
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.control.database import failover, hold, operation, rejoin, release, switchover, unfence
+from cluster_cli.control import operation
+from cluster_cli.control.commands import Operation
+from cluster_cli.control.database import failover, hold, rejoin, release, switchover, unfence
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.mode import Operation
 from cluster_cli.control.database.replication.failover import latest_position
 from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.render.load import parse
@@ -73,6 +74,7 @@ class FakeDatabase:
 
     answers: dict[str, dict[str, Any] | None]
     stat: str = ""
+    kind = "database"
     name: str = "main"
     database: Database = field(default_factory=lambda: TOPOLOGY.databases["main"])
     nodes: tuple[str, ...] = ("db1", "db2", "db3")
@@ -255,8 +257,8 @@ def test_a_stopped_server_starts_only_under_the_lock(monkeypatch: pytest.MonkeyP
         answers["db1"] = replica(7, follows="")
 
     monkeypatch.setattr(operation, "locked_run", locked)
-    request = operation.Request("rejoin", "main", {"node": "db1", "clone": False}, dry=dry)
-    plan = operation.prepare_plan(database, cast("Operation", rejoin), request)
+    request = operation.Request("rejoin", {"node": "db1", "clone": False}, dry=dry)
+    plan = operation.prepare_plan(database, cast("Operation[LiveDatabase]", rejoin), request)
     assert executed == ([] if dry else ["db1: start"])
     assert plan.will.startswith("start the server of db1" if dry else "let db1 follow db2")
     assert plan.stake == ""

@@ -12,7 +12,7 @@ from typing import Any
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.questions import collect_outcomes
+from cluster_cli.control.live import collect_outcomes
 from cluster_cli.nodes import ssh
 
 FOLDER = "/var/lib/cluster-sites/extra-writes"

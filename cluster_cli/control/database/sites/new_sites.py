@@ -1,14 +1,15 @@
 """Copy the data to a site that is still empty. `cluster up` runs this extra step for databases with two sites."""
 
 from collections.abc import Collection, Iterator
-from dataclasses import replace
 
 from cluster_cli.contract.site_reports import Reports
+from cluster_cli.control.database.backup_history import wait_for_full_backups
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.operation import progress_reporter, role_applier
-from cluster_cli.operations.backups.stages import wait_for_full_backups
-from cluster_cli.operations.sites import copy, promote
-from cluster_cli.operations.sites.nodes import accepts_writes, read_reports, wait_until
+from cluster_cli.control.database.sites import copy
+from cluster_cli.control.database.sites.site import DatabaseSite
+from cluster_cli.control.progress import in_run
+from cluster_cli.control.sites import promote
+from cluster_cli.control.sites.nodes import accepts_writes, read_reports, wait_until
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
 from cluster_cli.topology.database_copies import backed_up_databases
@@ -29,7 +30,7 @@ def finish_copies(run: Run, reachable: Collection[str]) -> None:
     for live, reports in passive_sites(run, reachable):
         if reports.copy_notes(live.nodes) and reports.states_at(live.name):
             with run.stage(STAGE, f"Finish the copy of the data to {live.name}"):
-                copy.replace_data(with_progress(run, live), reports)
+                copy.replace_data(in_run(live, run, STAGE), reports)
 
 
 def fill_empty_sites(run: Run, reachable: Collection[str]) -> None:
@@ -48,10 +49,10 @@ def fill_empty_sites(run: Run, reachable: Collection[str]) -> None:
             and is_empty(live, site_state)
         ):
             with run.stage(STAGE, f"Copy the data to {live.name}"):
-                copy.copy_site(with_progress(run, live), reports)
-                copy.wait_until_following(with_progress(run, live), reports)
+                copy.copy_site(in_run(live, run, STAGE), reports)
+                copy.wait_until_following(in_run(live, run, STAGE), reports)
                 if live.name in backed_up_databases(run.workspace.topology):
-                    wait_for_full_backups(with_progress(run, live), BACKUP_SECONDS)
+                    wait_for_full_backups(in_run(live, run, STAGE), BACKUP_SECONDS)
 
 
 def is_empty(live: LiveDatabase, site_state: NodeState) -> bool:
@@ -66,7 +67,7 @@ def activate_for_restore(workspace: Workspace, restorable: Collection[str]) -> N
     """
     for pair in pairs(workspace.topology).values():
         if pair.second in restorable and pair.first not in restorable:
-            live = LiveDatabase(pair.second, workspace.topology.databases[pair.second], workspace)
+            live = DatabaseSite(pair.second, workspace.topology.databases[pair.second], workspace)
             reports = read_reports(live)
             if reports.record.active != live.name:
                 promote.activate_site(live, reports, promote.Protection.FENCE)
@@ -91,8 +92,3 @@ def passive_sites(run: Run, reachable: Collection[str]) -> Iterator[tuple[LiveDa
         name = pair.other(reports.record.active)
         if reports.records and set(databases[name].nodes) <= set(reachable):
             yield LiveDatabase(name, databases[name], workspace), reports
-
-
-def with_progress(run: Run, live: LiveDatabase) -> LiveDatabase:
-    """Return a copy of `live` that reports progress and applies roles as part of this run."""
-    return replace(live, report=progress_reporter(run, STAGE), apply=role_applier(run))

@@ -8,7 +8,6 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
-from cluster_cli.control.database.exchange import BACKUP_PROGRAM
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.backup.variables import file_sets
@@ -16,6 +15,7 @@ from cluster_cli.topology.backup import OWN_FILES
 from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of
 from cluster_cli.topology.problems import did_you_mean
 
+BACKUP_PROGRAM = "python3 -B /usr/local/lib/cluster/backup"  # on backup nodes
 LIST_SECONDS = 120.0
 POLL_SECONDS, UNREACHABLE_SECONDS = 1.0, 120.0
 JOURNAL_TAIL = "journalctl --sync; journalctl -u {} --since @{} -o cat --no-pager | tail -n 100"

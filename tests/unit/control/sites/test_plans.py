@@ -9,9 +9,10 @@ import pytest
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.operations.sites import promote, rejoin, switch
-from cluster_cli.operations.sites.promote import Protection
-from cluster_cli.operations.sites.selection import resolve_site_name
+from cluster_cli.control.database.sites import rejoin, site
+from cluster_cli.control.sites import promote, switch
+from cluster_cli.control.sites.promote import Protection
+from cluster_cli.control.table import find_site_targets
 from cluster_cli.render.load import parse
 from cluster_cli.render.sites import site_risks
 from cluster_cli.services.sites import status
@@ -67,9 +68,9 @@ def plan(monkeypatch):
 
         monkeypatch.setattr(LiveDatabase, "run", run)
         monkeypatch.setattr(module, "read_reports", lambda _: state)
-        monkeypatch.setattr(switch, "is_fenced", lambda _: False)
+        monkeypatch.setattr(site, "is_fenced", lambda _: False)
         return module.make_plan(
-            LiveDatabase(name, TOPOLOGY.databases[name], SimpleNamespace(topology=TOPOLOGY)), **options
+            site.DatabaseSite(name, TOPOLOGY.databases[name], SimpleNamespace(topology=TOPOLOGY)), **options
         )
 
     return make_plan
@@ -204,10 +205,16 @@ def test_the_status_names_the_next_command(found, commands):
 
 
 def test_a_command_accepts_a_database_or_a_site_name():
-    assert resolve_site_name(TOPOLOGY, "main-west") == ["main-west"]
-    assert resolve_site_name(TOPOLOGY, "west") == ["main-west", "stock"]
+    def names(name):
+        return [
+            target.live.name
+            for target in find_site_targets(SimpleNamespace(topology=TOPOLOGY), "site-switch", name)
+        ]
+
+    assert names("main-west") == ["main-west"]
+    assert names("west") == ["main-west", "stock"]
     with pytest.raises(ClusterError, match="not a site of a database"):
-        resolve_site_name(TOPOLOGY, "north")
+        names("north")
 
 
 def test_validation_does_not_warn_about_services_that_a_second_site_can_take_over():

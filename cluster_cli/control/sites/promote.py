@@ -7,31 +7,26 @@ A "lease" is a site's permission to accept writes. The lease expires unless it i
 from dataclasses import replace
 from enum import Enum
 
-from cluster_cli.base.counts import count
 from cluster_cli.base.durations import short_duration
 from cluster_cli.contract.members import majority
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.modes import get_mode
-from cluster_cli.control.database.plan import Plan, refusal_error
-from cluster_cli.operations.sites.hook import run_hook
-from cluster_cli.operations.sites.nodes import (
+from cluster_cli.control.plan import Plan, refusal_error
+from cluster_cli.control.sites.hook import run_hook
+from cluster_cli.control.sites.nodes import (
     RETRY_HINT,
-    LiveSite,
     accepts_writes,
     describe_nodes,
     read_reports,
     record_for_move,
-    recovery_hint,
     refuse_unresponsive_members,
     run_step,
     send_record,
     site_pair,
     wait_until,
 )
-from cluster_cli.operations.sites.switch import has_moved, wait_until_writable
+from cluster_cli.control.sites.site import LiveSite
+from cluster_cli.control.sites.switch import has_moved, wait_until_writable
 from cluster_cli.topology.fields import SECOND
-from cluster_node.mysql import positions
 from cluster_node.sites.record import Record, lease_terms
 
 MARGIN_SECONDS = 3  # time for a node to notice that its lease has expired, and to stop the writes in progress
@@ -62,7 +57,7 @@ def make_plan(live: LiveSite) -> Plan:
         return Plan("", f"keep {live.name} as the active site", lines, details={"reports": reports})
     if site_state is None:
         raise refusal_error(
-            f"{live.name} cannot accept writes", f"{reports.outage_message}:", recovery_hint(live, reports), lines
+            f"{live.name} cannot accept writes", f"{reports.outage_message}:", live.recovery_hint(reports), lines
         )
     if not reports.has_data(live.name) and reports.record.active != live.name:
         message = f"{live.name} has never had a copy of the data"
@@ -83,13 +78,11 @@ def make_plan(live: LiveSite) -> Plan:
     protection = choose_protection(live, reports)
     details = {"reports": reports, "protection": protection}
     lines += (
-        *(describe_lost_files if reports.pair.is_share else describe_lost_writes)(live, reports),
+        *live.describe_loss(reports),
         f"{old_site}: {protection.value or 'nothing prevents it from accepting writes'}",
     )
     if reports.states_at(old_site) and not reports.latest_member(old_site):
-        start_command = (
-            f"{get_mode(live).recovery_command} {old_site}" if isinstance(live, LiveDatabase) else "cluster up"
-        )
+        start_command = live.start_command(old_site)
         lines += (
             f"nodes of {old_site} still answer; to restart that site without losing data, run: {start_command}",
         )
@@ -109,41 +102,6 @@ def choose_protection(live: LiveSite, reports: Reports) -> Protection:
         Protection.LEASE
         if has_lease and len(reports.states_at(live.name)) >= majority(live.nodes)
         else Protection.NONE
-    )
-
-
-def describe_lost_writes(live: LiveSite, reports: Reports) -> tuple[str, ...]:
-    """Return lines about what this site has received, and what it probably lacks."""
-    states, old_site = reports.states_at(live.name), reports.pair.other(live.name)
-    received = [state.receiver.received for state in states if state.receiver]
-    position = positions.combine([*(state.position for state in states), *received])
-    lines = [f"{live.name} has received everything up to {position or 'the beginning'}"]
-    delay = reports.delay(live.name)
-    silent_seconds = min((state.silence for state in states if state.silence is not None), default=None)
-    if delay is None or silent_seconds is None:
-        return (
-            *lines,
-            f"missing: unknown, because {old_site} has not reported since the services of {live.name} started",
-        )
-    backlog, estimate = (
-        count(reports.backlog(live.name) or 0, "transaction"),
-        short_duration(max(1.0, delay - silent_seconds)),
-    )
-    lines.append(
-        f"the last contact with {old_site} was {short_duration(silent_seconds)} ago; "
-        f"{live.name} was {backlog} behind"
-    )
-    return (*lines, f"missing: about {estimate} of writes before that contact, and all writes after it")
-
-
-def describe_lost_files(live: LiveSite, reports: Reports) -> tuple[str, ...]:
-    """Return lines about which of a share's changes this site lacks."""
-    old_site, delay = reports.pair.other(live.name), reports.delay(live.name)
-    if delay is None:
-        return (f"missing: everything that {old_site} has written since {live.name} last accepted writes",)
-    return (
-        f"missing: the changes at {old_site} since the last complete copy, "
-        f"which began {short_duration(delay)} ago",
     )
 
 

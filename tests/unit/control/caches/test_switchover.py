@@ -5,7 +5,8 @@ from typing import Any
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.control.database.cache import LiveCache, make_plan
+from cluster_cli.control.caches.live import LiveCache
+from cluster_cli.control.caches.switchover import make_plan
 from cluster_cli.topology.caches import Cache
 
 

@@ -8,9 +8,10 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.control.database.live import LiveShare
-from cluster_cli.operations.sites import hook, promote, shares, switch
-from cluster_cli.operations.sites.selection import resolve_site_name
+from cluster_cli.control.shares import copies
+from cluster_cli.control.shares.control import ShareSite
+from cluster_cli.control.sites import promote, switch
+from cluster_cli.control.table import find_site_targets
 from cluster_cli.render.load import parse
 from cluster_cli.render.sites import site_risks
 from cluster_cli.services.sites import status
@@ -21,7 +22,7 @@ from cluster_node.sites.record import Record
 from cluster_node.sites.state import NodeState, Receiver
 
 TOPOLOGY = parse((Path(__file__).parents[3] / "golden/inventories/share-sites.yml").read_text())
-WEST = LiveShare("uploads-west", TOPOLOGY.shares["uploads-west"], SimpleNamespace(topology=TOPOLOGY))
+WEST = ShareSite("uploads-west", TOPOLOGY.shares["uploads-west"], SimpleNamespace(topology=TOPOLOGY))
 MARK, RECEIVER = Mark("uploads", 0, "line"), Receiver("east1", True, True)
 
 
@@ -86,15 +87,15 @@ def test_a_share_with_files_cannot_become_a_second_site():
 
 
 def test_a_site_name_selects_the_share_and_no_site_is_a_risk():
-    assert resolve_site_name(TOPOLOGY, "west") == ["uploads-west"]
+    assert [target.live for target in find_site_targets(WEST.workspace, "site-switch", "west")] == [WEST]
     assert site_risks(TOPOLOGY) == []
 
 
 def test_the_hook_gets_the_address_for_nfs():
-    assert hook.share_variables(WEST)["CLUSTER_ADDRESS"] == "10.89.1.101"
+    assert WEST.hook_variables()["CLUSTER_ADDRESS"] == "10.89.1.101"
 
 
 def test_the_list_of_saved_files_is_short_and_printable():
-    lines = list(shares.summary_lines(WEST, {"/saved/1": ["\x1b[2J", *map(str, range(30))]}))
+    lines = list(copies.summary_lines(WEST, {"/saved/1": ["\x1b[2J", *map(str, range(30))]}))
     assert lines[:2] == ["31 files in /saved/1 on west1, west2", "  '\\x1b[2J'"]
     assert lines[-1].startswith("  and 11 more")

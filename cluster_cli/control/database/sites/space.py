@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from cluster_cli.base.counts import format_size
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.plan import refusal_error
+from cluster_cli.control.plan import refusal_error
 from cluster_node.mariadb.receive import RESERVED_BYTES
 
 DATA = "/var/lib/mysql"

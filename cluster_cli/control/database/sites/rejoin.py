@@ -8,11 +8,11 @@ from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.plan import Plan, Preparation, refusal_error
-from cluster_cli.operations.sites import copy
-from cluster_cli.operations.sites.extra_writes import summary_lines
-from cluster_cli.operations.sites.nodes import describe_nodes, read_reports, run_step, wait_until
-from cluster_cli.operations.sites.space import check_space
+from cluster_cli.control.database.sites import copy
+from cluster_cli.control.database.sites.extra_writes import summary_lines
+from cluster_cli.control.database.sites.space import check_space
+from cluster_cli.control.plan import Plan, Preparation, refusal_error
+from cluster_cli.control.sites.nodes import describe_nodes, read_reports, run_step, wait_until
 from cluster_node.mysql import positions
 from cluster_node.sites.state import last_common_position, shares_history
 

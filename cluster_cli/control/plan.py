@@ -1,11 +1,11 @@
-"""Define the plan for a command that changes a database, and the errors for refused commands."""
+"""Define the plan for a command that changes a service, and the errors for refused commands."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.live import Live
 
 
 @dataclass(frozen=True)
@@ -14,11 +14,11 @@ class Preparation:
 
     Attributes:
         description: A description of the step for the user.
-        run: The function that carries the step out.
+        run: The function that carries the step out. It gets the command's `Live`.
     """
 
     description: str
-    run: Callable[[LiveDatabase], None]
+    run: Callable[[Any], None]
 
 
 @dataclass(frozen=True)
@@ -53,11 +53,11 @@ def refusal_error(message: str, reason: str, hint: str, evidence: tuple[str, ...
     return ClusterError(message, why=reason + lines, hint=hint)
 
 
-def refuse_unknown_nodes(live: LiveDatabase, *nodes: str) -> None:
-    """Raise ClusterError (exit 2) if one of these nodes does not belong to the database."""
+def refuse_unknown_nodes(live: Live, *nodes: str) -> None:
+    """Raise ClusterError (exit 2) if one of these nodes does not belong to `live`."""
     if unknown := [node for node in nodes if node not in live.nodes]:
         raise ClusterError(
-            f"{', '.join(unknown)} is not a node of database {live.name}",
+            f"{', '.join(unknown)} is not a node of {live.kind} {live.name}",
             why=f"its nodes are {', '.join(live.nodes)}",
             hint="choose one of them",
             code=Exit.USAGE,

@@ -11,11 +11,11 @@ from collections.abc import Sequence
 
 from cluster_cli.base.counts import format_size
 from cluster_cli.contract.site_reports import REPORT_DIRECTORY, Reports
-from cluster_cli.control.database.background import run_with_progress
+from cluster_cli.control.background import run_with_progress
+from cluster_cli.control.database.backup_history import mark_new_history, start_full_backups
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.control.database.plan import refusal_error
-from cluster_cli.operations.backups.stages import mark_new_history, start_full_backups
-from cluster_cli.operations.sites.nodes import describe_nodes, run_step, site_pair, wait_until
+from cluster_cli.control.plan import refusal_error
+from cluster_cli.control.sites.nodes import describe_nodes, run_step, site_pair, wait_until
 from cluster_cli.topology.database_copies import backed_up_databases
 from cluster_node.sites.decisions import preferred_sources
 

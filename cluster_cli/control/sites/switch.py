@@ -4,30 +4,22 @@ In this module, "this site" is `live`, the site that takes over the writes. "The
 site "follows" another site if it replicates from that site.
 """
 
-from cluster_cli.base.counts import count
-from cluster_cli.base.durations import short_duration
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.control.database.fence_file import is_fenced
-from cluster_cli.control.database.live import LiveDatabase, LiveShare
-from cluster_cli.control.database.plan import Plan, refusal_error
-from cluster_cli.operations.sites.hook import run_hook
-from cluster_cli.operations.sites.nodes import (
-    LiveSite,
+from cluster_cli.control.plan import Plan, refusal_error
+from cluster_cli.control.sites.hook import run_hook
+from cluster_cli.control.sites.nodes import (
     accepts_writes,
     describe_nodes,
     read_reports,
     record_for_move,
-    recovery_hint,
     refuse_unresponsive_members,
     send_record,
     wait_until,
 )
-from cluster_cli.operations.sites.shares import copy_latest_changes
+from cluster_cli.control.sites.site import LiveSite
 
-MAX_LAG_SECONDS = 2.5  # a site counts as caught up if it has no backlog and lags by at most this many seconds
 RESUME_SECONDS = 20.0  # time for replication to resume, for example after a backup or a node failure
-CATCH_UP_SECONDS = 30.0
 # Clients wait during the move. If the move takes longer than this, the previous site becomes active again.
 MOVE_SECONDS = 20.0
 MOVE_POLL_SECONDS = 1.0  # polling during the move is slow on purpose, to leave the nodes' CPUs free
@@ -45,7 +37,7 @@ def make_plan(live: LiveSite) -> Plan:
         raise refusal_error(f"{live.name} does not accept writes", reason, "see: cluster status", lines)
     if reports.latest_member(live.name) is None:
         raise refusal_error(
-            f"{live.name} cannot accept writes", f"{reports.outage_message}:", recovery_hint(live, reports), lines
+            f"{live.name} cannot accept writes", f"{reports.outage_message}:", live.recovery_hint(reports), lines
         )
     if reports.latest_member(old_site) is None:
         hint = f"see: cluster status; if {old_site} is lost: cluster site promote {live.name}"
@@ -58,12 +50,7 @@ def make_plan(live: LiveSite) -> Plan:
             f"{live.name} does not follow {old_site}", reason, f"cluster site rejoin {live.name}", lines
         )
     refuse_unresponsive_members(reports, reports.pair.data_nodes)
-    if isinstance(live, LiveDatabase):
-        refuse_fenced_sites(
-            live, LiveDatabase(old_site, live.workspace.topology.databases[old_site], live.workspace)
-        )
-    elif not record.moving:
-        lines += (describe_write_pause(reports, live.name),)
+    lines += live.check_switch(reports)
     return Plan("", f"move the writes from {old_site} to {live.name}", lines, details={"reports": reports})
 
 
@@ -78,37 +65,12 @@ def is_following(live: LiveSite, reports: Reports) -> bool:
     return reports.receiver(live.name) is not None
 
 
-def refuse_fenced_sites(*sites: LiveDatabase) -> None:
-    """Raise ClusterError if one of these database sites is fenced, which means that its writes are blocked."""
-    for site in filter(is_fenced, sites):
-        raise refusal_error(
-            f"{site.name} is fenced", "a switch would allow writes again", f"cluster db unfence {site.name}"
-        )
-
-
-def describe_write_pause(reports: Reports, site: str) -> str:
-    """Return a line for the plan that says how long a share's writes will pause.
-
-    Raises ClusterError if the site has never received a complete copy of the files.
-    """
-    if reports.delay(site) is None:
-        hint = f"to wait for the copy: cluster site rejoin {site}"
-        raise refusal_error(
-            f"{site} has no complete copy of the files yet", "state of the nodes:", hint, describe_nodes(reports)
-        )
-    return f"writes will pause for a final copy; the last copy took {short_duration(reports.copy_seconds(site))}"
-
-
 def carry_out(live: LiveSite, plan: Plan) -> None:
     """Stop the writes, and wait until this site has taken over. If that fails, move the writes back."""
     reports: Reports = plan.details["reports"]
     if reports.record.active != live.name:
         if not reports.record.moving:
-            reports = (
-                copy_latest_changes(live, reports)
-                if isinstance(live, LiveShare)
-                else wait_until_caught_up(live, reports)
-            )
+            reports = live.catch_up(reports)
         begin_move(live, reports)
     name, seconds = live.name, MOVE_SECONDS + 3 * reports.copy_seconds(live.name)
     reports = wait_until(
@@ -116,7 +78,7 @@ def carry_out(live: LiveSite, plan: Plan) -> None:
         reports,
         lambda current: has_moved(current, name),
         seconds,
-        lambda current: describe_backlog(current, name),
+        live.describe_backlog,
         MOVE_POLL_SECONDS,
     )
     if not has_moved(reports, name):
@@ -142,39 +104,11 @@ def has_moved(reports: Reports, site: str) -> bool:
     return reports.record.active == site and not reports.record.moving
 
 
-def describe_backlog(reports: Reports, site: str) -> str:
-    """Return a phrase that describes the changes that a site has not applied yet."""
-    if reports.pair.is_share:
-        return "the last changes to copy"
-    return f"{count(reports.backlog(site) or 0, 'transaction')} to apply"
-
-
-def wait_until_caught_up(live: LiveSite, reports: Reports) -> Reports:
-    """Wait until this site has caught up. Clients are not affected: the other site still accepts writes."""
-
-    def is_caught_up(current: Reports) -> bool:
-        delays = (state.delay for state in current.states_at(live.name) if state.backlog == 0)
-        return any(delay is not None and delay <= MAX_LAG_SECONDS for delay in delays)
-
-    reports = wait_until(
-        live, reports, is_caught_up, CATCH_UP_SECONDS, lambda current: describe_backlog(current, live.name)
-    )
-    if not is_caught_up(reports):
-        reason = (
-            f"after {CATCH_UP_SECONDS:g} s it still has {describe_backlog(reports, live.name)}; "
-            "nothing was changed"
-        )
-        raise refusal_error(
-            f"{live.name} lags behind", reason, "wait until there are fewer writes; see: cluster status"
-        )
-    return reports
-
-
 def roll_back_switch(live: LiveSite, reports: Reports) -> ClusterError:
     """Move the writes back to the other site, and return the error for the failed switch."""
     old_site, reason = (
         reports.pair.other(live.name),
-        reports.problem(live.name) or f"it has {describe_backlog(reports, live.name)}",
+        reports.problem(live.name) or f"it has {live.describe_backlog(reports)}",
     )
     send_record(live, record_for_move(reports, old_site), reports.records)
     reports = wait_until(

@@ -14,27 +14,27 @@ from cluster_cli.base.attempts import attempts
 from cluster_cli.base.durations import short_duration
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.site_reports import PROGRAM, Reports, report_command
-from cluster_cli.control.database.live import LiveDatabase, LiveShare
-from cluster_cli.control.database.modes import get_mode
-from cluster_cli.control.database.plan import refusal_error
-from cluster_cli.control.database.questions import collect_outcomes
+from cluster_cli.control.live import (
+    Live,
+    collect_outcomes,
+)
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.nodes.step_result import parse_step_result
-from cluster_cli.topology.site_pairs import Pair, pair_of, share_pair_of
+from cluster_cli.topology.site_pairs import Pair, all_pairs
 from cluster_node.sites.record import Record
 from cluster_node.sites.state import NodeState
 
 RETRY_HINT = "fix the cause, then run the same command again"
-LiveSite = LiveDatabase | LiveShare
 
 
-def site_pair(live: LiveSite) -> Pair:
+def site_pair(live: Live) -> Pair:
     """Return the pair of sites that a database or a share belongs to."""
-    result = (share_pair_of if isinstance(live, LiveShare) else pair_of)(live.workspace.topology, live.name)
-    assert result, "expected a database or share with two sites"
-    return result
+    return next(
+        pair for pair in all_pairs(live.workspace.topology) if pair.kind == live.kind and live.name in pair.sites
+    )
 
 
-def read_reports(live: LiveSite, nodes: Collection[str] | None = None) -> Reports:
+def read_reports(live: Live, nodes: Collection[str] | None = None) -> Reports:
     """Return the reports of these nodes. By default, query both sites and the witness (the tie-breaker node)."""
     sites = site_pair(live)
     return Reports.parse(
@@ -46,7 +46,7 @@ def read_reports(live: LiveSite, nodes: Collection[str] | None = None) -> Report
 
 
 def wait_until(
-    live: LiveSite,
+    live: Live,
     previous: Reports,
     condition: Callable[[Reports], object],
     seconds: float,
@@ -69,15 +69,13 @@ def wait_until(
     return reports
 
 
-def run_step(live: LiveSite, node: str, *args: str, stdin: str = "", seconds: float = 900) -> dict[str, Any]:
+def run_step(live: Live, node: str, *args: str, stdin: str = "", seconds: float = 900) -> dict[str, Any]:
     """Run a step of cluster_node/sites/main.py. If it fails, raise ClusterError with the node's reason."""
     result = live.run(node, f"{PROGRAM} {shlex.join(args)}", stdin=stdin, seconds=seconds)
-    return parse_step_result(
-        result, f"step {args[0]} failed on {node}", f"{site_pair(live).kind} {live.name}", RETRY_HINT
-    )
+    return parse_step_result(result, f"step {args[0]} failed on {node}", f"{live.kind} {live.name}", RETRY_HINT)
 
 
-def send_record(live: LiveSite, record: Record, nodes: Collection[str]) -> set[str]:
+def send_record(live: Live, record: Record, nodes: Collection[str]) -> set[str]:
     """Store a record on these nodes, and return the nodes that now have the record's term.
 
     The nodes forward the record to the other nodes by themselves.
@@ -108,18 +106,6 @@ def accepts_writes(reports: Reports, site: str) -> bool:
     is_active = record.active == site and not record.moving
     return (
         is_active and bool(members) and all(member.writable and member.term == record.term for member in members)
-    )
-
-
-def recovery_hint(live: LiveSite, reports: Reports) -> str:
-    """Return advice on how to start a site that has no healthy members."""
-    if isinstance(live, LiveShare):
-        return "start the site's nodes, then run: cluster up"
-    command = f"{get_mode(live).recovery_command} {live.name}"
-    return (
-        command
-        if reports.states_at(live.name)
-        else f"start the site's nodes (in a lab, with `cluster up`), then run: {command}"
     )
 
 

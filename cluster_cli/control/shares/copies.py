@@ -9,10 +9,10 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.site_reports import Reports
-from cluster_cli.control.database.live import LiveShare
-from cluster_cli.control.database.plan import Plan, refusal_error
-from cluster_cli.control.database.questions import collect_outcomes
-from cluster_cli.operations.sites.nodes import accepts_writes, describe_nodes, read_reports, run_step, wait_until
+from cluster_cli.control.live import collect_outcomes
+from cluster_cli.control.plan import Plan, refusal_error
+from cluster_cli.control.shares.live import LiveShare
+from cluster_cli.control.sites.nodes import accepts_writes, describe_nodes, read_reports, run_step, wait_until
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.shares import BRICKS_DIRECTORY
 from cluster_cli.topology.site_pairs import share_pairs

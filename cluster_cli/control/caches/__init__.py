@@ -1,0 +1,1 @@
+"""Commands that move the primary of a cache."""

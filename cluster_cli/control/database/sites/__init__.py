@@ -1,0 +1,1 @@
+"""Commands for databases with two sites."""

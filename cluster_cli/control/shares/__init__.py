@@ -1,0 +1,1 @@
+"""Commands for file shares with two sites."""
