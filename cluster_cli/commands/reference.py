@@ -11,8 +11,9 @@ from typing import Any
 
 from cluster_cli.base.paths import PACKAGE
 from cluster_cli.commands.reference_verbs import verbs_page
+from cluster_cli.contract.dashboards import declared_dashboards
 from cluster_cli.render.stages import STAGES
-from cluster_cli.services.monitoring.dashboards import DASHBOARDS
+from cluster_cli.services import SERVICES
 from cluster_cli.services.monitoring.dashboards.grafana_json import to_json
 from cluster_cli.topology import schema
 
@@ -240,7 +241,8 @@ def write_pages(folder: Path = REFERENCE_FOLDER) -> None:
 
 def dashboard_files() -> dict[str, str]:
     """Return a mapping from each dashboard's file name to its JSON for Grafana."""
-    return {f"{dashboard.name}.json": json.dumps(to_json(dashboard), indent=1) + "\n" for dashboard in DASHBOARDS}
+    dashboards = declared_dashboards(SERVICES)
+    return {f"{dashboard.name}.json": json.dumps(to_json(dashboard), indent=1) + "\n" for dashboard in dashboards}
 
 
 def write_dashboards(folder: Path = DASHBOARD_FOLDER) -> None:

@@ -1,7 +1,7 @@
 """The ports, certificates, secrets and metrics that services declare in addition to their Ansible roles."""
 
-from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field
 from typing import Literal
 
 from cluster_cli.topology.fields import IPAddress
@@ -134,6 +134,9 @@ class Target:
         job: The name of the job in Prometheus.
         process: The name of the process, as ss(8) shows it.
         description: A description of the port, for messages.
+        labels: The labels of the target's metrics, in addition to `instance` and `site`.
+        path: The path of the URL. All targets of a job have the same port and path.
+        params: The parameters of the URL.
     """
 
     job: str
@@ -141,6 +144,9 @@ class Target:
     port: int
     process: str
     description: str
+    labels: Mapping[str, str] = field(default_factory=dict)
+    path: str = ""
+    params: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

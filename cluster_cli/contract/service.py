@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from cluster_cli.contract.alerts import Alert
+from cluster_cli.contract.alerts import Alert, RecordingRule
 from cluster_cli.contract.applications import application_listeners
 from cluster_cli.contract.client_settings import ClientSettings
 from cluster_cli.contract.connection import NO_PATHS, Access
@@ -86,7 +86,9 @@ class Service:
         secrets: The passwords and keys that the service needs.
         client_settings: Returns the settings with which one of the user's applications connects from a node.
         metrics: Returns the targets that Prometheus scrapes.
-        alerts: Returns the service's alerting rules.
+        alerts: Returns the service's alerting rules, after the recording rules that they use.
+        dashboards: The name of the module whose tuple DASHBOARDS has the service's dashboards. It is a name, so
+            that only a cluster with Grafana pays for the import.
         restartable_units: Returns the systemd units on a node that operators may restart.
         log_files: Returns the log files that the service writes on a node, as (service, path) pairs. Logs in the
             systemd journal are not listed.
@@ -116,7 +118,8 @@ class Service:
     secrets: tuple[SecretDeclaration, ...] = ()
     client_settings: Callable[[Topology, Application, str], Iterable[ClientSettings]] = no_items
     metrics: Callable[[Topology], Iterable[Target]] = no_items
-    alerts: Callable[[Topology, Monitoring], Iterable[Alert]] = no_items
+    alerts: Callable[[Topology, Monitoring], Iterable[Alert | RecordingRule]] = no_items
+    dashboards: str = ""
     restartable_units: Callable[[Topology, str], Iterable[RestartableUnit]] = no_items
     log_files: Callable[[Topology, str], Iterable[tuple[str, str]]] = no_items
     snapshots: Callable[[Topology], Iterable[Snapshots]] = no_items
@@ -179,7 +182,7 @@ class Cluster:
 def managed_listeners(topology: Topology, services: Services) -> tuple[Listener, ...]:
     """Return every port that a service of the cluster listens on."""
     declared = (listener for service in services for listener in service.listeners(topology))
-    return (*declared, *metrics_listeners(topology, services))
+    return (*declared, *dict.fromkeys(metrics_listeners(topology, services)))
 
 
 def metrics_listeners(topology: Topology, services: Services) -> Iterator[Listener]:

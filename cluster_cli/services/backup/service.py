@@ -74,6 +74,7 @@ BACKUP = Service(
         ),
     ),
     alerts=alerts,
+    dashboards="cluster_cli.services.backup.dashboards",
     drills=drills,
     status=(STATUS, own_files.STATUS),
 )

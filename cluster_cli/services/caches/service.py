@@ -96,6 +96,7 @@ CACHES = Service(
     client_settings=client_settings,
     members=members,
     alerts=alerts,
+    dashboards="cluster_cli.services.caches.dashboards",
     status=(STATUS,),
     precheck=PRECHECK,
     snapshots=snapshots,

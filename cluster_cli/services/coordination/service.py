@@ -132,6 +132,7 @@ COORDINATION = Service(
     members=members,
     metrics=metrics,
     alerts=alerts,
+    dashboards="cluster_cli.services.coordination.dashboards",
     drills=drills,
     snapshots=snapshots,
     status=(STATUS,),

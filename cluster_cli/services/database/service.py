@@ -80,6 +80,7 @@ DATABASE = Service(
     client_settings=client_settings,
     members=members,
     alerts=alerts,
+    dashboards="cluster_cli.services.database.dashboards",
     log_files=log_files,
     drills=drills,
     status=(STATUS,),

@@ -74,6 +74,7 @@ LOAD_BALANCER = Service(
     members=members,
     metrics=metrics,
     alerts=alerts,
+    dashboards="cluster_cli.services.load_balancer.dashboards",
     restartable_units=restartable_units,
     log_files=log_files,
     drills=drills,

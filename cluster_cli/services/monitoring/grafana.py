@@ -24,15 +24,14 @@ def serves_grafana(topology: Topology, node: str) -> bool:
     return topology.monitoring is not None and node in topology.monitoring.grafana_nodes
 
 
-def grafana_vars(topology: Topology, access: Access, node: str) -> Vars:
+def grafana_vars(cluster: Cluster, node: str) -> Vars:
     """Return the variables of the role `grafana`. The result is empty if the node does not serve Grafana."""
-    monitoring = topology.monitoring
+    topology, access, monitoring = cluster.topology, cluster.access, cluster.topology.monitoring
     if monitoring is None or not serves_grafana(topology, node):
         return {}
-    from cluster_cli.services.monitoring.dashboards import (
-        dashboards,  # imported here because the import is slow, and most clusters have no Grafana
-    )
+    from cluster_cli.contract.dashboards import declared_dashboards  # most clusters have no Grafana
 
+    dashboards = declared_dashboards(cluster.services)
     return {
         **address_vars(topology, "grafana", node, GRAFANA_PORT),
         **tls_vars("grafana"),
@@ -40,7 +39,7 @@ def grafana_vars(topology: Topology, access: Access, node: str) -> Vars:
         "grafana_cluster": topology.name,
         "grafana_interval_seconds": monitoring.interval_seconds,
         "grafana_sources": data_sources(topology, node),
-        "grafana_dashboards": [dashboard.name for dashboard in dashboards(topology)],
+        "grafana_dashboards": [dashboard.name for dashboard in dashboards if dashboard.applies(topology)],
         **(
             {"grafana_repository": package_repository}
             if (package_repository := package_repository_vars(topology, access, node))
@@ -80,7 +79,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     The role `grafana` installs the Grafana package itself, although the role `base` normally installs packages.
     Otherwise, a failed installation of Grafana would make `base` fail too.
     """
-    if variables := grafana_vars(cluster.topology, cluster.access, node):
+    if variables := grafana_vars(cluster, node):
         yield Role("grafana", variables, units=("grafana-server",))
 
 

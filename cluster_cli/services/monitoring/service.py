@@ -92,5 +92,6 @@ MONITORING = Service(
     certificates=certificates,
     members=members,
     metrics=metrics,
+    dashboards="cluster_cli.services.monitoring.dashboards",
     status=(ALERTS, LAST_RUNS),
 )

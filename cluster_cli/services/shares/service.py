@@ -69,6 +69,7 @@ SHARES = Service(
     client_settings=client_settings,
     members=members,
     alerts=alerts,
+    dashboards="cluster_cli.services.shares.dashboards",
     status=(STATUS,),
     precheck=PRECHECK,
     stop_if_removed=(NFS_UNIT, ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT, SERVER_UNIT, BRICK_METRICS_UNIT),

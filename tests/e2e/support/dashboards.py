@@ -7,14 +7,14 @@ import zlib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from cluster_cli.services.monitoring.dashboards import DASHBOARDS, dashboards
+from cluster_cli.contract.dashboards import Dashboard, declared_dashboards
+from cluster_cli.services import SERVICES
 from cluster_cli.services.monitoring.dashboards.grafana_json import alert_annotations
-from cluster_cli.services.monitoring.dashboards.panel import Dashboard
-from cluster_cli.services.monitoring.dashboards.parts import optional_parts
 from cluster_cli.topology.model import Topology
 
 from ..conftest import Stack
 
+DASHBOARDS = tuple(declared_dashboards(SERVICES))
 RATE_INTERVAL, TIME_RANGE = "30s", "5m"  # short, because a lab has a sample every 1 to 2 s and little history
 # Runs on the node, which has a certificate for Prometheus. Prints the number of rows or the error of each query.
 QUERY_PROGRAM = """
@@ -81,9 +81,8 @@ def run_all_queries(stack: Stack, node: str) -> list[QueryResult]:
         QueryResult(location, expr, rows, may_be_empty)
         for (location, expr, may_be_empty), rows in zip(panels, counts, strict=False)
     ]
-    installed = dashboards(topology)
     return results + [
-        QueryResult(f"{dashboard.name}: ${variable.name}", variable.metric, rows, dashboard not in installed)
+        QueryResult(f"{dashboard.name}: ${variable.name}", variable.metric, rows, not dashboard.applies(topology))
         for (dashboard, variable), rows in zip(labels, counts[len(panels) :], strict=True)
     ]
 
@@ -111,9 +110,8 @@ def all_queries(topology: Topology) -> Iterator[tuple[str, str, bool]]:
 
 def dashboard_queries(dashboard: Dashboard, topology: Topology) -> Iterator[tuple[str, str, bool]]:
     """Yield the queries of one dashboard. An empty result is accepted if the cluster lacks the panel's service."""
-    available = optional_parts(topology)
     for panel in dashboard.panels():
-        missing = {need for need in (dashboard.required_part, panel.required_part) if need} - available
+        missing = not (dashboard.applies(topology) and panel.applies(topology))
         for query in panel.queries:
             yield f"{dashboard.name}: {panel.title}", query.expr, bool(panel.empty_reason or missing)
 

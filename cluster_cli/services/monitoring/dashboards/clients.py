@@ -1,9 +1,19 @@
 """Define the dashboard that shows how the frontends respond to probes from the monitoring nodes."""
 
-from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Row, Variable, query
+from cluster_cli.contract.dashboards import YES_NO, Dashboard, Panel, Row, Variable, query
+from cluster_cli.contract.probes import node_probes
+from cluster_cli.topology.model import Topology
 
 SELECTOR = '{balancer=~"$balancer",frontend=~"$frontend"}'  # filters by the dashboard's variables
 GROUP_LABELS, LEGEND = "(balancer, frontend, address)", "{{balancer}}/{{frontend}} {{address}}"
+
+
+def has_probes(topology: Topology) -> bool:
+    """Return whether a monitoring node probes a frontend."""
+    return topology.monitoring is not None and any(
+        node_probes(topology, node) for node in topology.monitoring.nodes
+    )
+
 
 CLIENTS = Dashboard(
     "clients",
@@ -71,5 +81,5 @@ CLIENTS = Dashboard(
         Variable("balancer", "Balancer", "probe_success", "balancer"),
         Variable("frontend", "Frontend", "probe_success", "frontend"),
     ),
-    required_part="probes",
+    applies=has_probes,
 )

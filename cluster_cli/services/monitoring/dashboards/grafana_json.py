@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Any
 
-from cluster_cli.services.monitoring.dashboards.panel import WIDTH, Dashboard, Panel, Row, Variable
+from cluster_cli.contract.dashboards import WIDTH, Dashboard, Panel, Row, Variable
 
 SCHEMA_VERSION = 39  # the version that Grafana 10.4 uses; newer releases migrate the dashboard
 TAG = "cluster"  # all dashboards have this tag, and their menus link to every dashboard that has it

@@ -1,6 +1,6 @@
 """Define the dashboard that shows the resources and services of each node."""
 
-from cluster_cli.services.monitoring.dashboards.panel import NODE, YES_NO, Dashboard, Panel, Query, Row, query
+from cluster_cli.contract.dashboards import NODE, YES_NO, Dashboard, Panel, Query, Row, query
 from cluster_cli.services.monitoring.disk import used_fraction
 
 SELECTOR = '{instance=~"$node"}'

@@ -1,6 +1,7 @@
 """Define the overview dashboard, which shows whether the cluster is healthy and which problems it has."""
 
-from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Row, query
+from cluster_cli.contract.dashboards import YES_NO, Dashboard, Panel, Row, query
+from cluster_cli.services.monitoring.dashboards.clients import has_probes
 
 STATE_TEXTS = {0: "healthy", 1: "warning", 2: "bad"}
 EMPTY_IF_HEALTHY = "a healthy cluster has none"
@@ -86,7 +87,7 @@ OVERVIEW = Dashboard(
                     "states",
                     value_texts=YES_NO,
                     limits=(1, 0.5),
-                    required_part="probes",
+                    applies=has_probes,
                 ),
                 Panel(
                     "Writable databases",
@@ -95,7 +96,7 @@ OVERVIEW = Dashboard(
                     "states",
                     value_texts=YES_NO,
                     limits=(1, 0.5),
-                    required_part="databases",
+                    applies=lambda topology: topology.databases,
                 ),
                 Panel(
                     "Stopped services",

@@ -1,6 +1,6 @@
 """Define the dashboard about the monitoring itself: metrics, alerts, notifications and logs."""
 
-from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Query, Row, query
+from cluster_cli.contract.dashboards import YES_NO, Dashboard, Panel, Query, Row, query
 
 EMPTY_IF_HEALTHY = "a healthy cluster has none"
 
@@ -125,7 +125,7 @@ WATCHERS = Dashboard(
                     width=24,
                     value_texts=YES_NO,
                     limits=(1, 0.5),
-                    required_part="logs",
+                    applies=lambda topology: topology.logs or topology.audit,
                 ),
             ),
         ),

@@ -4,23 +4,27 @@ import json
 import re
 from collections import Counter
 from collections.abc import Iterator
-from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from cluster_cli.commands.reference import DASHBOARD_FOLDER, dashboard_files, write_dashboards
+from cluster_cli.contract.dashboards import WIDTH, Dashboard, declared_dashboards
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
-from cluster_cli.services.monitoring import alerts, dashboards, health
-from cluster_cli.services.monitoring.dashboards import DASHBOARDS, grafana_json
-from cluster_cli.services.monitoring.dashboards.panel import WIDTH, Dashboard
-from cluster_cli.services.monitoring.dashboards.parts import optional_parts
+from cluster_cli.services import SERVICES
+from cluster_cli.services.monitoring import alerts, health
+from cluster_cli.services.monitoring.dashboards import grafana_json
+from cluster_cli.services.monitoring.dashboards.nodes import NODES
 from cluster_cli.topology.model import Topology
+from cluster_node.memcached import reporter as memcached
 from cluster_node.node_exporter.metrics import HELP
+from cluster_node.redis.state import COUNTERS
+from cluster_node.zookeeper import reporter as zookeeper
 from tests.paths import ROOT
 
+DASHBOARDS = tuple(declared_dashboards(SERVICES))
 HERE = Path(__file__).parent
 GOLDEN = ROOT / "tests/golden/inventories"
 GRAFANA_VARIABLES = {"__rate_interval", "__range"}
@@ -51,6 +55,12 @@ def known_metrics() -> set[str]:
     source = "".join(path.read_text(encoding="utf-8") for path in (ROOT / "cluster_node/backup").glob("*.py"))
     names |= {f"cluster_backup_{name}" for name in ("bytes", "stored_bytes", "duration_seconds") if name in source}
     names |= set(re.findall(r"cluster_backup_[a-z_]+[a-z]", source))
+    names |= {f"cluster_memcached_{name}" for name in ("up", *memcached.METRICS)}
+    names |= {f"cluster_zookeeper_{name}" for name in ("majority", "leader", "memory_share", *zookeeper.METRICS)}
+    names |= {f"cluster_share_{name}" for name in ("copy_up", "unhealed_files", "mounted", "site_delay_seconds")}
+    names |= {
+        f"cluster_cache_{name}" for name in ("up", "primary", "connected", "majority", "memory_share", *COUNTERS)
+    }
     full = topology("monitoring")
     groups = [*alerts.rule_groups(cluster_of(full)), *health.rule_groups(cluster_of(full))]
     return names | {"ALERTS"} | {rule["record"] for group in groups for rule in group["rules"] if "record" in rule}
@@ -74,9 +84,8 @@ def test_dashboards_use_all_their_variables(dashboard: Dashboard) -> None:
     assert used - GRAFANA_VARIABLES == {variable.name for variable in dashboard.variables}
 
 
-def test_dashboards_have_a_module_of_their_name_and_a_unique_uid() -> None:
+def test_dashboards_have_a_unique_uid() -> None:
     for item in DASHBOARDS:
-        assert getattr(import_module(f"{dashboards.__name__}.{item.name}"), item.name.upper()) is item
         assert re.fullmatch(r"cluster-[a-z_]{1,32}", item.uid), "Grafana accepts at most 40 characters"
     for values in zip(*((item.name, item.uid, item.title) for item in DASHBOARDS), strict=True):
         assert len(set(values)) == len(DASHBOARDS)
@@ -130,27 +139,20 @@ def test_panels_have_unique_titles_and_descriptions(dashboard: Dashboard) -> Non
 
 
 def test_a_cluster_gets_the_dashboards_for_its_parts() -> None:
-    assert dashboards.dashboards(topology("monitoring")) == DASHBOARDS
-    names = {item.name for item in dashboards.dashboards(topology("addresses-handed-out"))}
+    assert [item.name for item in DASHBOARDS if not item.applies(topology("monitoring"))] == ["memcached"]
+    names = {item.name for item in DASHBOARDS if item.applies(topology("addresses-handed-out"))}
     assert {"overview", "nodes", "watchers"} <= names
-    assert not names & {"databases", "galera", "backups", "clients"}
+    assert not names & {"databases", "galera", "backups", "clients", "redis", "shares", "etcd", "zookeeper"}
 
 
-def test_parts_are_derived_from_the_topology() -> None:
-    assert optional_parts(topology("monitoring")) >= {
-        "haproxy",
-        "virtual_ips",
-        "probes",
-        "galera",
-        "replication",
-        "backup",
-    }
-    assert "logs" not in optional_parts(topology("backup"))
-    assert "logs" in optional_parts(topology("logs"))
+def test_panels_apply_to_clusters_that_have_their_metrics() -> None:
+    panels = [panel for item in DASHBOARDS for panel in item.panels()]
+    logs = [panel for panel in panels if panel.applies(topology("logs")) and not panel.applies(topology("backup"))]
+    assert any("cluster-log" in str(panel.queries) or "cluster_log" in str(panel.queries) for panel in logs)
 
 
 def test_descending_limits_make_low_values_bad() -> None:
-    panel = next(item for item in dashboards.nodes.NODES.panels() if item.title == "Running units")
+    panel = next(item for item in NODES.panels() if item.title == "Running units")
     assert grafana_json.thresholds(panel)["steps"] == [
         {"color": "red", "value": None},
         {"color": "orange", "value": 0.5},

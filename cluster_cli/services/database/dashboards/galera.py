@@ -3,8 +3,14 @@
 The metrics are described in Galera's documentation, "Galera status variables".
 """
 
-from cluster_cli.services.monitoring.dashboards.databases import DATABASE_JOIN, current_value, rate
-from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Query, Row, query
+from cluster_cli.contract.dashboards import YES_NO, Dashboard, Panel, Query, Row, query
+from cluster_cli.services.database.dashboards.databases import (
+    DATABASE,
+    DATABASE_JOIN,
+    current_value,
+    has_mode,
+    rate,
+)
 
 SELECTOR = '{database=~"$database"}'
 
@@ -96,5 +102,5 @@ GALERA = Dashboard(
         ),
     ),
     (DATABASE,),
-    required_part="galera",
+    applies=has_mode("galera"),
 )

@@ -1,6 +1,16 @@
 """Define the dashboard that applies to all databases, regardless of their engine and mode."""
 
-from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Query, Row, query
+from cluster_cli.contract.dashboards import (
+    YES_NO,
+    Condition,
+    Dashboard,
+    Panel,
+    Query,
+    Row,
+    Variable,
+    query,
+    yes_no,
+)
 
 SELECTOR = '{database=~"$database"}'
 # The exporter's metrics have no label `database`. This join adds it, and keeps only the selected databases.
@@ -23,6 +33,12 @@ def current_value(name: str) -> str:
     return f"{STATUS_METRIC.format(name)} {DATABASE_JOIN}"
 
 
+def has_mode(mode: str) -> Condition:
+    """Return the condition that a cluster has a database of this mode."""
+    return lambda topology: any(database.mode == mode for database in topology.databases.values())
+
+
+DATABASE = Variable("database", "Database", "cluster_database_writable", "database")
 DATABASES = Dashboard(
     "databases",
     "Databases",
@@ -38,26 +54,22 @@ DATABASES = Dashboard(
                     "states",
                     value_texts=YES_NO,
                 ),
-                Panel(
+                yes_no(
                     "Reads",
-                    query(f"cluster_database_readable{SELECTOR}", "{{database}} {{instance}}"),
+                    f"cluster_database_readable{SELECTOR}",
+                    "{{database}} {{instance}}",
                     "Whether load balancers can send reads to a node. Delayed nodes serve no reads.",
-                    "states",
-                    value_texts=YES_NO,
-                    limits=(1, 0.5),
                 ),
             ),
         ),
         Row(
             "Servers",
             (
-                Panel(
+                yes_no(
                     "Responding servers",
-                    query(f"mysql_up {DATABASE_JOIN}", "{{database}} {{instance}}"),
+                    f"mysql_up {DATABASE_JOIN}",
+                    "{{database}} {{instance}}",
                     "Whether each database server responds to local connections.",
-                    "states",
-                    value_texts=YES_NO,
-                    limits=(1, 0.5),
                 ),
                 Panel(
                     "Queries",
@@ -171,5 +183,5 @@ DATABASES = Dashboard(
         ),
     ),
     (DATABASE,),
-    required_part="databases",
+    applies=lambda topology: topology.databases,
 )

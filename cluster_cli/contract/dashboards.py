@@ -1,23 +1,15 @@
-"""Define the types for dashboards and their panels, rows and variables. grafana_json.py converts them to JSON."""
+"""The dashboards that services declare. `make docs` writes them as JSON files into the role `grafana`."""
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from importlib import import_module
 from typing import Literal
 
+from cluster_cli.contract.service import Service
+from cluster_cli.topology.model import Topology
+
 Kind = Literal["graph", "number", "table", "states"]
-# A part is an optional feature of a cluster. parts.py determines which parts a topology has.
-Part = Literal[
-    "balancers",
-    "haproxy",
-    "virtual_ips",
-    "probes",
-    "databases",
-    "galera",
-    "group_replication",
-    "replication",
-    "backup",
-    "logs",
-]
+Condition = Callable[[Topology], object]  # the result counts as true or false
 WIDTH = 24  # width of a dashboard, in Grafana's columns
 
 
@@ -51,7 +43,7 @@ class Panel:
             values are bad. Otherwise, high values are bad.
         scale_max: The upper end of the scale, or None to let Grafana choose it.
         stacked: Whether the series of a graph are stacked.
-        required_part: The optional feature that a cluster must have for the panel's metrics to exist.
+        applies: Returns whether the panel's metrics exist in a cluster that has its dashboard.
         empty_reason: Why the panel can be empty in a healthy cluster. If no reason is given, the panel is expected
             to have data.
     """
@@ -67,7 +59,7 @@ class Panel:
     limits: tuple[float, float] | None = None
     scale_max: float | None = None
     stacked: bool = False
-    required_part: Part | None = None
+    applies: Condition = lambda _: True
     empty_reason: str = ""
 
 
@@ -100,8 +92,7 @@ class Dashboard:
         description: A sentence that summarises its content.
         rows: Its panels, in rows.
         variables: The variables with which users filter its panels.
-        required_part: The optional feature that the dashboard shows. Clusters without that feature do not get the
-            dashboard.
+        applies: Returns whether a cluster gets the dashboard.
     """
 
     name: str
@@ -109,7 +100,7 @@ class Dashboard:
     description: str
     rows: tuple[Row, ...]
     variables: tuple[Variable, ...] = ()
-    required_part: Part | None = None
+    applies: Condition = lambda _: True
 
     @property
     def uid(self) -> str:
@@ -127,6 +118,18 @@ def query(expr: str, legend: str = "") -> tuple[Query, ...]:
     return (Query(expr, legend),)
 
 
+def yes_no(title: str, expr: str, legend: str, description: str, empty_reason: str = "") -> Panel:
+    """Return a panel for the history of a condition that is 1 in a healthy cluster, and otherwise 0."""
+    panel = Panel(title, query(expr, legend), description, "states", value_texts=YES_NO, limits=(1, 0.5))
+    return replace(panel, empty_reason=empty_reason)
+
+
+def declared_dashboards(services: Iterable[Service]) -> Iterator[Dashboard]:
+    """Yield the dashboards of these services."""
+    for service in services:
+        if service.dashboards:
+            yield from import_module(service.dashboards).DASHBOARDS
+
+
 NODE = Variable("node", "Node", "cluster_unit_active", "instance")
-DATABASE = Variable("database", "Database", "cluster_database_writable", "database")
 YES_NO = {1: "yes", 0: "no"}

@@ -1,6 +1,13 @@
 """Define the dashboard that shows the virtual IPs and backend servers of haproxy and nginx load balancers."""
 
-from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Row, query
+from cluster_cli.contract.dashboards import YES_NO, Dashboard, Panel, Row, query, yes_no
+from cluster_cli.topology.model import Topology
+
+
+def has_virtual_ips(topology: Topology) -> bool:
+    """Return whether a load balancer has a virtual IP."""
+    return any(balancer.virtual_ips for balancer in topology.load_balancers.values())
+
 
 BALANCERS = Dashboard(
     "balancers",
@@ -16,20 +23,20 @@ BALANCERS = Dashboard(
                     "Which node holds each virtual IP. There should be exactly one at any time.",
                     "states",
                     value_texts=YES_NO,
-                    required_part="virtual_ips",
+                    applies=has_virtual_ips,
                 ),
                 Panel(
                     "Number of holders",
                     query("sum by (address) (cluster_virtual_ip_held)", "{{address}}"),
                     "If no node holds a virtual IP, clients cannot connect. If two do, some connections fail.",
-                    required_part="virtual_ips",
+                    applies=has_virtual_ips,
                 ),
                 Panel(
                     "Failovers",
                     query("sum by (address) (changes(cluster_virtual_ip_held[$__range])) / 2"),
                     "How often another node took over a virtual IP in the displayed time range.",
                     "table",
-                    required_part="virtual_ips",
+                    applies=has_virtual_ips,
                 ),
                 Panel(
                     "keepalived running",
@@ -38,20 +45,18 @@ BALANCERS = Dashboard(
                     "states",
                     value_texts=YES_NO,
                     limits=(1, 0.5),
-                    required_part="virtual_ips",
+                    applies=has_virtual_ips,
                 ),
             ),
         ),
         Row(
             "Servers",
             (
-                Panel(
+                yes_no(
                     "Running load balancers",
-                    query('cluster_unit_active{balances="yes"}', "{{unit}} on {{instance}}"),
+                    'cluster_unit_active{balances="yes"}',
+                    "{{unit}} on {{instance}}",
                     "Whether haproxy or nginx is running.",
-                    "states",
-                    value_texts=YES_NO,
-                    limits=(1, 0.5),
                 ),
                 Panel(
                     "Reachable servers",
@@ -77,5 +82,5 @@ BALANCERS = Dashboard(
             ),
         ),
     ),
-    required_part="balancers",
+    applies=lambda topology: topology.load_balancers,
 )

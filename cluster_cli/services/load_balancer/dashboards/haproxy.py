@@ -1,6 +1,6 @@
 """Define the dashboard that shows haproxy's traffic."""
 
-from cluster_cli.services.monitoring.dashboards.panel import Dashboard, Panel, Query, Row, Variable, query
+from cluster_cli.contract.dashboards import Dashboard, Panel, Query, Row, Variable, query
 
 SELECTOR = '{proxy=~"$proxy"}'
 RESPONSE_RATE = "sum by (proxy) (rate(haproxy_backend_http_responses_total{{{}}}[$__rate_interval]))"
@@ -164,5 +164,5 @@ HAPROXY = Dashboard(
         ),
     ),
     (Variable("proxy", "Frontend or backend", "haproxy_backend_status", "proxy"),),
-    required_part="haproxy",
+    applies=lambda topology: any(balancer.engine == "haproxy" for balancer in topology.load_balancers.values()),
 )

@@ -1,6 +1,6 @@
 """Define the dashboard that shows the age, restore tests and size of backups."""
 
-from cluster_cli.services.monitoring.dashboards.panel import YES_NO, Dashboard, Panel, Row, query
+from cluster_cli.contract.dashboards import YES_NO, Dashboard, Panel, Row, query
 
 LEGEND = "{{instance}} {{database}} {{kind}}"
 HOUR, DAY = 3600, 86400
@@ -101,5 +101,6 @@ BACKUPS = Dashboard(
             ),
         ),
     ),
-    required_part="backup",
+    applies=lambda topology: topology.backup,
 )
+DASHBOARDS = (BACKUPS,)

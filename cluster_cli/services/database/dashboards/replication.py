@@ -1,6 +1,7 @@
 """Define the dashboard for databases that have a primary and replicas."""
 
-from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Row, query
+from cluster_cli.contract.dashboards import YES_NO, Dashboard, Panel, Row, query, yes_no
+from cluster_cli.services.database.dashboards.databases import DATABASE, has_mode
 
 SELECTOR = '{database=~"$database"}'
 LEGEND = "{{database}} {{instance}}"
@@ -28,13 +29,11 @@ REPLICATION = Dashboard(
                     "Number of replicas that acknowledge each write. If there are none, writes wait.",
                     limits=(1, 0.5),
                 ),
-                Panel(
+                yes_no(
                     "Running replication",
-                    query(f"cluster_database_replication_running{SELECTOR}", LEGEND),
+                    f"cluster_database_replication_running{SELECTOR}",
+                    LEGEND,
                     "Whether each replica fetches and applies changes.",
-                    "states",
-                    value_texts=YES_NO,
-                    limits=(1, 0.5),
                 ),
                 Panel(
                     "Replication lag",
@@ -57,5 +56,5 @@ REPLICATION = Dashboard(
         ),
     ),
     (DATABASE,),
-    required_part="replication",
+    applies=has_mode("replication"),
 )

@@ -1,6 +1,7 @@
 """Define the dashboard for MySQL Group Replication."""
 
-from cluster_cli.services.monitoring.dashboards.panel import DATABASE, YES_NO, Dashboard, Panel, Row, query
+from cluster_cli.contract.dashboards import YES_NO, Dashboard, Panel, Row, query, yes_no
+from cluster_cli.services.database.dashboards.databases import DATABASE, has_mode
 
 SELECTOR = '{database=~"$database"}'
 # Galera nodes report the same metrics as Group Replication nodes. Append this clause to exclude the Galera nodes.
@@ -26,13 +27,11 @@ GROUP_REPLICATION = Dashboard(
                     "states",
                     value_texts=YES_NO,
                 ),
-                Panel(
+                yes_no(
                     "Quorum",
-                    query(f"cluster_database_quorum{SELECTOR}{WITHOUT_GALERA}", LEGEND),
+                    f"cluster_database_quorum{SELECTOR}{WITHOUT_GALERA}",
+                    LEGEND,
                     "Whether each node is in the group and sees a majority.",
-                    "states",
-                    value_texts=YES_NO,
-                    limits=(1, 0.5),
                 ),
                 Panel(
                     "Members",
@@ -55,5 +54,5 @@ GROUP_REPLICATION = Dashboard(
         ),
     ),
     (DATABASE,),
-    required_part="group_replication",
+    applies=has_mode("group_replication"),
 )
