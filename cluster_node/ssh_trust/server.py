@@ -1,11 +1,13 @@
 """Report what the SSH server of a node does today that must keep working.
 
-Usage: python3 - PORT...
+Usage: python3 - USER PORT...
 
-PORT is an SSH port of a node of the cluster. The program prints a JSON object with the keys:
+USER is the cluster's SSH user, and PORT is an SSH port of a node. The program prints a JSON object with the keys:
     host_keys: The values for `HostKey` with which the server goes on to present all of its keys.
     max_auth_tries: The server's own limit for the number of keys that a client can try.
-    any_method: Whether the machine's own configuration has `AuthenticationMethods any`.
+    own_settings: The names of the cluster's settings that must give way to the machine's own.
+    second_factor: Whether the machine's own configuration asks for more than a key.
+    exceptions: Pairs of an account and a setting that it keeps, because the machine's own would lock it out.
     jump_accounts: The accounts that use this node as a jump host.
     problems: The reasons why the next reload would lock out the caller, even without the cluster's settings.
 """
@@ -32,19 +34,25 @@ JUMP_BLOCK = re.compile(
     r'(?m)^Match User "(.*)"\n\s+AllowTcpForwarding local$'
 )  # as the role's template writes it
 ANY_METHOD = ["authenticationmethods", "any"]  # sshd 9.2 rejects this line after one that lists methods
+KEY_ALONE, ROOT_WITH_KEY = "AuthenticationMethods publickey", "PermitRootLogin prohibit-password"
+EXCEPTION_BLOCK = re.compile(rf'(?m)^Match User "(.*)"\n\s+({KEY_ALONE}|{ROOT_WITH_KEY})$')
+METHOD_SETTINGS = {"password": "PasswordAuthentication", "keyboard-interactive": "KbdInteractiveAuthentication"}
 MAX_INCLUDE_DEPTH = 16
 Settings = Mapping[str, list[str]]  # the words of each setting, by its name in lower case
 
 
 def main() -> None:
     """Print the report."""
-    lines = list(own_lines(CONFIG))
+    user, *ports = sys.argv[1:]
+    lines, caller = list(own_lines(CONFIG)), os.environ.get("SUDO_USER") or "root"
     report = {
         "host_keys": host_keys(lines),
         "max_auth_tries": max_auth_tries(lines),
-        "any_method": ANY_METHOD in lines,
-        "jump_accounts": jump_accounts(sys.argv[1:]),
-        "problems": list(caller_problems(os.environ.get("SUDO_USER") or "root")),
+        "own_settings": own_settings(lines),
+        "second_factor": bool(methods_with_key(lines)),
+        "exceptions": exceptions(lines, {user, caller}),
+        "jump_accounts": jump_accounts(ports),
+        "problems": list(caller_problems(caller)),
     }
     print(json.dumps(report))
 
@@ -78,7 +86,13 @@ def own_lines(path: str, depth: int = 0) -> Iterator[list[str]]:
         elif depth < MAX_INCLUDE_DEPTH:
             for pattern in words[1:]:
                 for included in sorted(glob.glob(os.path.join(FOLDER, pattern))):
-                    yield from own_lines(included, depth + 1)
+                    yield from included_lines(included, depth + 1)
+
+
+def included_lines(path: str, depth: int) -> list[list[str]]:
+    """Return the lines of an included file. A `Match` block ends with the file."""
+    lines = list(own_lines(path, depth))
+    return [*lines, ["match", "all"]] if any(words[0] == "match" for words in lines) else lines
 
 
 def effective_settings(*options: str) -> Settings:
@@ -104,14 +118,55 @@ def host_keys(lines: Sequence[list[str]]) -> list[str]:
     return [*same_type, CLUSTER_KEY]
 
 
+def global_value(lines: Sequence[list[str]], setting: str) -> list[str]:
+    """Return the words of a setting outside of `Match` blocks, or [] if it is not set."""
+    in_block = False
+    for name, *words in lines:
+        if name == "match":
+            in_block = words[0].lower() != "all"
+        elif name == setting and not in_block:
+            return words
+    return []
+
+
 def max_auth_tries(lines: Sequence[list[str]]) -> int:
     """Return the machine's own `MaxAuthTries`. A lower limit would refuse a key late in a user's agent."""
-    for name, value, *_ in lines:
-        if name == "match":
-            break
-        if name == "maxauthtries" and value.isdigit():
-            return max(int(value), MIN_TRIES)
-    return DEFAULT_TRIES
+    value = "".join(global_value(lines, "maxauthtries"))
+    return max(int(value), MIN_TRIES) if value.isdigit() else DEFAULT_TRIES
+
+
+def methods_with_key(lines: Sequence[list[str]]) -> set[str]:
+    """Return all methods of the machine's own logins with a key. Return no methods if one key is enough."""
+    ways = [way.split(",") for way in global_value(lines, "authenticationmethods")]
+    if ["publickey"] in ways:
+        return set()
+    return {step.partition(":")[0] for way in ways if "publickey" in way for step in way}
+
+
+def own_settings(lines: Sequence[list[str]]) -> list[str]:
+    """Return the settings that are stricter on the machine, and those that its second factor needs."""
+    methods = methods_with_key(lines)
+    names = [name for method, name in METHOD_SETTINGS.items() if method in methods]
+    if methods or ANY_METHOD in lines:
+        names.append("AuthenticationMethods")
+    if "".join(global_value(lines, "permitrootlogin")).lower() in ("no", "forced-commands-only"):
+        names.append("PermitRootLogin")
+    return names
+
+
+def exceptions(lines: Sequence[list[str]], accounts: Collection[str]) -> list[tuple[str, str]]:
+    """Return the pairs of an account and a setting of the cluster that the account keeps.
+
+    If the cluster's file has overridden a stricter setting so far, these accounts may depend on that. An
+    exception stays until the user deletes it.
+    """
+    text = read_text(CLUSTER_CONFIG)
+    kept, applied = set(EXCEPTION_BLOCK.findall(text)), text.splitlines()
+    if KEY_ALONE in applied and methods_with_key(lines):
+        kept |= {(account, KEY_ALONE) for account in accounts}
+    if ROOT_WITH_KEY in applied and "PermitRootLogin" in own_settings(lines) and "root" in accounts:
+        kept.add(("root", ROOT_WITH_KEY))
+    return sorted(kept)
 
 
 def jump_accounts(ports: Collection[str]) -> list[str]:

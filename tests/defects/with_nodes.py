@@ -8,7 +8,8 @@ WITH_NODES = (
     Defect(
         "The SSH server accepts no passwords.",
         "roles/ssh_trust/templates/sshd_config.j2",
-        "AuthenticationMethods publickey\nPasswordAuthentication no",
+        "AuthenticationMethods publickey\n{{ '# ' if 'PasswordAuthentication' in own else '' }}"
+        "PasswordAuthentication no",
         "PasswordAuthentication yes",
         "molecule default",
         "test_server_accepts_certificates_and_no_passwords",

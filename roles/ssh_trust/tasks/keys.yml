@@ -15,7 +15,7 @@
 - name: Find the host keys, limits and jump connections that must keep working
   cluster.core.run_program:
     source: "{{ lookup('cluster.core.program', 'ssh_trust.server') }}"
-    arguments: "{{ ssh_trust_destinations | map(attribute='port') | map('string') | unique | list }}"
+    arguments: "{{ [ssh_trust_user] + ssh_trust_destinations | map(attribute='port') | map('string') | unique | list }}"
   register: __ssh_trust_in_use
 
 - name: Stop if the changes would lock out accounts, or have no effect

@@ -19,7 +19,6 @@ from pathlib import Path
 from typing import Any
 
 from cluster_node.ssh_trust.server import (
-    ANY_METHOD,
     CLUSTER_CONFIG,
     CLUSTER_KEY,
     CONFIG,
@@ -30,6 +29,7 @@ from cluster_node.ssh_trust.server import (
     group_names,
     jump_accounts,
     own_lines,
+    own_settings,
     read_text,
 )
 
@@ -167,8 +167,8 @@ def server_losses(user: str, before: Settings, after: Settings) -> Iterator[Loss
 def losses(request: Mapping[str, Any]) -> list[Loss]:
     """Return all losses. If the cluster's settings are already in place, return at once."""
     applied, lines = read_text(CLUSTER_CONFIG).splitlines(), list(own_lines(CONFIG))
-    omitted = "AuthenticationMethods" if ANY_METHOD in lines else ""  # as in the role's template
-    settings = [f"{name} {value}" for name, value in request["settings"].items() if name != omitted]
+    omitted = own_settings(lines)  # as in the role's template
+    settings = [f"{name} {value}" for name, value in request["settings"].items() if name not in omitted]
     if set(settings) <= set(applied):
         return []
     options = [f"-o{setting}" for setting in settings]

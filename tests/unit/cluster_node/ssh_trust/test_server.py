@@ -6,6 +6,7 @@ from pathlib import Path
 
 import jinja2
 import pytest
+import yaml
 
 from cluster_node.ssh_trust import server
 from tests.paths import ROOT
@@ -27,6 +28,16 @@ def lines(folder: Path, text: str) -> list[list[str]]:
     (folder / "sshd_config").write_text("# it's a comment\nInclude *.conf\n")
     (folder / "50-own.conf").write_text(text)
     return list(server.own_lines(str(folder / "sshd_config")))
+
+
+def apply(folder: Path, own: list[list[str]], user: str = "admin", **report: list[str]) -> list[str]:
+    """Write the cluster's file for a machine with this configuration. Return the lines that are no comments."""
+    template = jinja2.Template((ROOT / "roles/ssh_trust/templates/sshd_config.j2").read_text(), trim_blocks=True)
+    found = {"own_settings": server.own_settings(own), "exceptions": server.exceptions(own, {user})}
+    variables = yaml.safe_load((ROOT / "roles/ssh_trust/defaults/main.yml").read_text())
+    variables |= {"ssh_trust_user": user, "__ssh_trust_server": found | report, "__ssh_trust_node": {}}
+    (folder / "00-cluster.conf").write_text(text := template.render(variables))
+    return [line for line in text.splitlines() if not line.startswith("#")]
 
 
 def test_the_default_host_keys_that_exist_stay(folder: Path) -> None:
@@ -74,9 +85,47 @@ def test_an_account_that_jumps_to_an_ssh_port_keeps_forwarding(
     monkeypatch.setattr(server, "output", lambda *_: sockets)
     assert server.jump_accounts(["2222"]) == ["daemon"]
 
-    template = jinja2.Template((ROOT / "roles/ssh_trust/templates/sshd_config.j2").read_text(), trim_blocks=True)
-    variables = {"__ssh_trust_server": {"jump_accounts": ["daemon"]}, "__ssh_trust_node": {}}
-    text = template.render(variables, ssh_trust_allow_tcp_forwarding="no", ssh_trust_max_auth_tries=3)
-    (folder / "00-cluster.conf").write_text(text)
+    apply(folder, [], jump_accounts=["daemon"])
     sockets = ""
     assert server.jump_accounts([]) == ["daemon"], "a run without the jump host must not lock its user out"
+
+
+@pytest.mark.parametrize(
+    ("text", "omitted"),
+    [
+        ("PermitRootLogin yes\nAuthenticationMethods publickey,password publickey", set()),
+        ("Match User a\nPermitRootLogin no\nAuthenticationMethods publickey,password", set()),
+        ("PermitRootLogin No", {"PermitRootLogin"}),
+        ("Match User a\nBanner none\nMatch all\nPermitRootLogin forced-commands-only", {"PermitRootLogin"}),
+        ("AuthenticationMethods publickey,publickey", {"AuthenticationMethods"}),
+        ("AuthenticationMethods publickey,password", {"AuthenticationMethods", "PasswordAuthentication"}),
+        ("Match User a\nAuthenticationMethods any", {"AuthenticationMethods"}),
+    ],
+)
+def test_a_stricter_setting_of_the_machine_is_not_overridden(folder: Path, text: str, omitted: set[str]) -> None:
+    applied = apply(folder, lines(folder, text))
+    assert {line.split()[0] for line in set(apply(folder, [])) - set(applied)} == omitted
+
+
+def test_a_match_block_ends_with_its_file(folder: Path) -> None:
+    (folder / "60-strict.conf").write_text("PermitRootLogin no")
+    assert server.own_settings(lines(folder, "Match User a\nBanner none")) == ["PermitRootLogin"]
+
+
+@pytest.mark.parametrize(
+    ("text", "user", "setting"),
+    [
+        ("PermitRootLogin no", "root", server.ROOT_WITH_KEY),
+        ("AuthenticationMethods publickey,keyboard-interactive:pam", "admin", server.KEY_ALONE),
+    ],
+)
+def test_the_operator_keeps_a_login_that_the_clusters_file_allowed(
+    folder: Path, text: str, user: str, setting: str
+) -> None:
+    own = lines(folder, text)
+    assert server.exceptions(own, {user}) == []
+    apply(folder, [], user)
+    tightened = apply(folder, own, user)
+    assert setting not in tightened
+    assert tightened[tightened.index(f'Match User "{user}"') + 1].strip() == setting
+    assert apply(folder, own, user) == tightened

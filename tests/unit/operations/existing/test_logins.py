@@ -2,6 +2,7 @@
 
 import json
 import pwd
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -92,7 +93,7 @@ def test_the_probe_uses_the_settings_of_the_role() -> None:
     role = ROOT / "roles/ssh_trust"
     defaults = yaml.safe_load((role / "defaults/main.yml").read_text())
     text = (role / "templates/sshd_config.j2").read_text()
-    text = text.replace("{{ '# ' if __ssh_trust_server.any_method else '' }}", "")
+    text = re.sub(r"\{\{ '# ' if .*?\}\}", "", text)
     lines = text.replace("{{ ssh_trust_permit_root_login }}", defaults["ssh_trust_permit_root_login"]).splitlines()
     assert {f"{name} {value}" for name, value in logins.SETTINGS.items()} <= set(lines)
 
