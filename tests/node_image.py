@@ -21,7 +21,6 @@ from cluster_cli.providers.containers import host
 from cluster_cli.providers.containers.engine import Engine
 from cluster_cli.providers.containers.image import TEST_IMAGE_VARIABLE, ensure_image, make_recipe
 from cluster_cli.providers.containers.recipe import DEFAULT_SUITE
-from cluster_cli.providers.containers.workspace_lab import node_suite
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT
 
@@ -142,7 +141,7 @@ def scenario_packages() -> list[str]:
             package
             for workspace in workspaces
             for node in workspace.render().hosts
-            if node_suite(workspace.topology, node.name) == DEFAULT_SUITE
+            if workspace.topology.release_of(node.name) == DEFAULT_SUITE
             for package in node.vars["base_packages"]
         }
     )

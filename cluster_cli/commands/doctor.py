@@ -6,11 +6,12 @@ from pathlib import Path
 import click
 
 from cluster_cli.commands.options import optional_cluster_argument, output_option
+from cluster_cli.providers.traits import CONTAINER_ENGINES
 
 
 @click.command(short_help="Check that this machine has what `cluster` needs.")
 @optional_cluster_argument
-@click.option("--engine", type=click.Choice(["podman", "docker"]), help="Container engine to check.")
+@click.option("--engine", type=click.Choice(CONTAINER_ENGINES), help="Container engine to check.")
 @output_option
 @click.pass_context
 def command(context: click.Context, cluster: Path | None, engine: str | None, output: str) -> None:

@@ -36,7 +36,7 @@ def command(context: click.Context, cluster: Path, yes: bool, plain: bool, detai
     from cluster_cli.base.confirmation import confirm_name
     from cluster_cli.commands.show.run import show_errors
     from cluster_cli.commands.show.undone import show_undone
-    from cluster_cli.operations.down import remove_from_machines, remove_lab
+    from cluster_cli.operations.down import destroy_nodes, remove_from_machines
     from cluster_cli.operations.up import CONTACT
     from cluster_cli.render.workspace import Workspace, short_path
     from cluster_cli.runs.outcome import collect_errors
@@ -45,7 +45,7 @@ def command(context: click.Context, cluster: Path, yes: bool, plain: bool, detai
     workspace = Workspace.open(cluster)
     if workspace.topology.traits.creates_nodes:
         confirm_name(workspace.topology.name, "this deletes all nodes with their data", yes)
-        removed = remove_lab(workspace, ignore_step if detail == "quiet" else print_step)
+        removed = destroy_nodes(workspace, ignore_step if detail == "quiet" else print_step)
         message = f"removed: {', '.join(removed)}" if removed else "nothing to remove"
         click.echo(message)
         if detail != "quiet":

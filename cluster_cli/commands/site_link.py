@@ -9,7 +9,7 @@ import click
 from cluster_cli.commands.options import cluster_option
 
 if TYPE_CHECKING:
-    from cluster_cli.providers.containers.lab import Lab
+    from cluster_cli.providers.interface import Provider
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.topology.model import Topology
 
@@ -30,7 +30,6 @@ def cut(cluster: Path, site: str) -> None:
     whether or not the lab simulates latency between its sites (`lab.distance`
     in the topology).
     """
-    from cluster_cli.providers.containers.cuts import current_cuts, set_cuts
     from cluster_cli.render.workspace import Workspace, command_line
     from cluster_cli.runs.run import record_command
     from cluster_cli.topology.site_addresses import site_names
@@ -41,7 +40,7 @@ def cut(cluster: Path, site: str) -> None:
     lab = existing_lab(workspace)
     # Take no lock: like a real outage, a cut must be possible while another command is running.
     with record_command(workspace, "site-cut", {"site": site}, locked=False):
-        pending = set_cuts(lab, workspace.topology, current_cuts(lab) | {site})
+        pending = lab.set_cuts(lab.cuts() | {site})
     others = [other for other in site_names(workspace.topology) if other != site]
     click.echo(f"site {site} is cut off from {', '.join(others)}")
     show_pending_nodes(pending)
@@ -57,7 +56,6 @@ def reconnect(cluster: Path) -> None:
     latency or packet loss between the sites (`lab.distance`), that simulation
     continues.
     """
-    from cluster_cli.providers.containers.cuts import set_cuts
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.runs.run import record_command
 
@@ -65,20 +63,20 @@ def reconnect(cluster: Path) -> None:
     refuse_existing_machines(workspace)
     lab = existing_lab(workspace)
     with record_command(workspace, "site-reconnect", {}, locked=False):
-        pending = set_cuts(lab, workspace.topology, ())
+        pending = lab.set_cuts(())
     click.echo("all sites are connected")
     show_pending_nodes(pending)
 
 
 def refuse_existing_machines(workspace: "Workspace") -> None:
-    """Raise ClusterError if the cluster is not a lab."""
+    """Raise ClusterError if the provider cannot cut the links between sites."""
     from cluster_cli.base.errors import ClusterError, Exit
 
     if not workspace.topology.traits.simulates_sites:
         raise ClusterError(
             "only the sites of a lab can be cut off and reconnected",
             where=str(workspace.paths.topology),
-            why=f"the provider of {workspace.topology.name} is `existing`",
+            why=f"the provider of {workspace.topology.name} is `{workspace.topology.provider}`",
             hint="try the command on a copy of the topology with `provider: podman`",
             code=Exit.USAGE,
         )
@@ -100,15 +98,17 @@ def refuse_invalid_site(topology: "Topology", site: str) -> None:
         )
 
 
-def existing_lab(workspace: "Workspace") -> "Lab":
-    """Return the lab. Raises ClusterError if the lab has neither running nor stopped nodes."""
+def existing_lab(workspace: "Workspace") -> "Provider":
+    """Return the lab's provider. Raises ClusterError if the lab has neither running nor stopped nodes."""
     from cluster_cli.base.errors import ClusterError
-    from cluster_cli.providers.containers.workspace_lab import open_lab
+    from cluster_cli.providers.loading import open_provider
     from cluster_cli.render.workspace import command_line
 
-    lab = open_lab(workspace)
+    lab = open_provider(workspace)
     if not lab.states():
-        raise ClusterError(f"the lab {lab.name} is down", hint=f"start it: {command_line(workspace, 'up')}")
+        raise ClusterError(
+            f"the lab {workspace.topology.name} is down", hint=f"start it: {command_line(workspace, 'up')}"
+        )
     return lab
 
 

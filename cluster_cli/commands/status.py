@@ -41,7 +41,7 @@ def command(context: click.Context, cluster: Path, watch: bool, every: float, ou
     from cluster_cli.operations.drills.last import last_drills
     from cluster_cli.operations.removed_nodes import removed_nodes
     from cluster_cli.operations.status.gather import gather
-    from cluster_cli.providers.containers.workspace_lab import is_down
+    from cluster_cli.providers.lifecycle import is_down
     from cluster_cli.render.workspace import Workspace, short_path
     from cluster_cli.services.monitoring.service import LAST_RUNS
 
@@ -61,8 +61,10 @@ def command(context: click.Context, cluster: Path, watch: bool, every: float, ou
         watch_status(read_status, every, as_json=output == "json")
         return
     if output != "json" and not active_local_run(workspace.paths.lock) and is_down(workspace):
-        click.echo(f"the lab {workspace.topology.name} is down")
-        click.echo(f"next: start the lab: cluster up {short_path(workspace)}", err=True)
+        click.echo(f"the {workspace.topology.traits.noun} {workspace.topology.name} is down")
+        click.echo(
+            f"next: start the {workspace.topology.traits.noun}: cluster up {short_path(workspace)}", err=True
+        )
         context.exit(int(Exit.FAILED))
     document = read_status()
     any_reachable = any(row["reachable"] for row in document["nodes"].values())

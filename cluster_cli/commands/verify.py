@@ -60,7 +60,7 @@ def command(
     from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.commands.show.run import show_summary
     from cluster_cli.operations.up import VERIFY, verify_run
-    from cluster_cli.providers.containers.workspace_lab import is_down
+    from cluster_cli.providers.lifecycle import is_down
     from cluster_cli.render.workspace import Workspace, short_path
     from cluster_cli.runs.outcome import Outcome, report_outcome
     from cluster_cli.runs.run import record_run
@@ -77,7 +77,7 @@ def command(
             )
     if output != "json" and not junit and is_down(workspace):  # one error, instead of a failure for each check
         raise ClusterError(
-            f"the lab {workspace.topology.name} is down",
+            f"the {workspace.topology.traits.noun} {workspace.topology.name} is down",
             hint=f"start it: cluster up {short_path(workspace)}",
             code=Exit.VERIFY_FAILED,
         )

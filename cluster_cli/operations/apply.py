@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from cluster_cli.base.caller import ask_consent, tell
+from cluster_cli.base.caller import Question, ask_consent, current_caller, tell
 from cluster_cli.base.counts import count
 from cluster_cli.base.events import RunSummary
 from cluster_cli.operations.existing import data_machines
@@ -12,7 +12,7 @@ from cluster_cli.operations.existing.consent import Consent, ServicesInUseError,
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.up import is_lab_only, planned_stage_names, up
 from cluster_cli.operations.upgrade import progress
-from cluster_cli.providers.containers.plan import NodesWithDataError
+from cluster_cli.providers.interface import NodesWithDataError
 from cluster_cli.render.playbooks import with_playbooks
 from cluster_cli.render.stages import selected_stages
 from cluster_cli.render.workspace import Workspace, short_path
@@ -69,10 +69,19 @@ def nodes_to_remove(workspace: Workspace, request: Request) -> list[str]:
         return names
     tell(f"nodes that are no longer in the topology: {', '.join(names)}")
     is_whole_cluster = not (request.nodes or request.only)
-    if is_whole_cluster and ask_consent(f"Remove {count(len(names), 'node')}, including all data?"):
+    if is_whole_cluster and may_destroy(workspace, f"Remove {count(len(names), 'node')}, including all data?"):
         return names
     tell(f"these nodes were kept; to remove them: cluster up {short_path(workspace)} --remove-nodes")
     return []
+
+
+def may_destroy(workspace: Workspace, question: str, *details: str) -> bool:
+    """Ask whether nodes may be destroyed. Unless they are disposable, the user must type the cluster's name."""
+    if workspace.topology.traits.disposable:
+        return bool(ask_consent(question, *details))
+    tell(*details)
+    name = workspace.topology.name
+    return current_caller().ask(Question("name", f"{question} Type {name} to continue")) == name
 
 
 def apply(workspace: Workspace, request: Request) -> tuple[RunDir, Outcome]:
@@ -84,7 +93,7 @@ def apply(workspace: Workspace, request: Request) -> tuple[RunDir, Outcome]:
         return apply_with_consent(workspace, request)
     except NodesWithDataError as error:
         reason = f"stopped nodes that cannot restart and must be re-created: {error.where}\n  {error.why}"
-        if not ask_consent("Delete these nodes and all their data, and create new nodes?", reason):
+        if not may_destroy(workspace, "Delete these nodes and all their data, and create new nodes?", reason):
             raise
         return apply_with_consent(workspace, replace(request, may_delete=True))
 

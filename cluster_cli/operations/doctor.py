@@ -7,7 +7,9 @@ from importlib.metadata import PackageNotFoundError, version
 from pathlib import Path
 
 from cluster_cli.base.paths import PACKAGE, bundled_path
-from cluster_cli.providers.containers.probe import Check, run_checks
+from cluster_cli.providers.interface import Check
+from cluster_cli.providers.loading import provider_checks
+from cluster_cli.render.workspace import Workspace
 
 REQUIRED_PACKAGES = (
     "ansible-core",
@@ -24,20 +26,11 @@ def examine(cluster: Path | None, engine: str | None) -> list[Check]:
     """Run all checks, and return their results.
 
     Args:
-        cluster: The path of a topology whose container engine is checked.
+        cluster: The path of a topology whose provider is checked.
         engine: The container engine to check. If both arguments are None, the installed engine is checked.
     """
-    results = [*python_checks(), *program_checks(), *bundled_file_checks()]
-    if engine is None and cluster is not None:
-        from cluster_cli.render.workspace import Workspace
-
-        provider = Workspace.open(cluster).topology.provider
-        engine = None if provider == "existing" else provider
-        if engine is None:
-            return results
-    return results + run_checks(
-        engine or ("docker" if shutil.which("docker") and not shutil.which("podman") else "podman")
-    )
+    topology = Workspace.open(cluster).topology if cluster and not engine else None
+    return [*python_checks(), *program_checks(), *bundled_file_checks(), *provider_checks(topology, engine)]
 
 
 def python_checks() -> Iterator[Check]:

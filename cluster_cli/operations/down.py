@@ -1,14 +1,15 @@
-"""Remove a lab (a cluster of containers), or uninstall a cluster from real machines (`provider: existing`)."""
+"""Destroy the nodes that the provider created, or uninstall a cluster from existing machines."""
 
 import json
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
 from cluster_cli.base.events import Event, TaskEnded, Uninstalled, fan_out
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.nodes.lock.nodes import refuse_busy
 from cluster_cli.operations.up import contact_all
-from cluster_cli.providers.containers.workspace_lab import open_lab
+from cluster_cli.providers.interface import Notify
+from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.stages import REMOVE_STAGE, RETIRE_STAGE
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Outcome
@@ -16,13 +17,13 @@ from cluster_cli.runs.run import Run, record_command
 from cluster_cli.runs.runner import converge
 
 
-def remove_lab(workspace: Workspace, notify: Callable[[str, str], None]) -> list[str]:
-    """Remove the lab's nodes, volumes and networks. Return their names."""
-    lab = open_lab(workspace)
+def destroy_nodes(workspace: Workspace, notify: Notify) -> list[str]:
+    """Delete the nodes, and all else that the provider created. Return their names."""
+    provider = open_provider(workspace)
     with record_command(workspace, "down", {}):
         refuse_busy(workspace)
         ssh.close_all(workspace.inventory.hosts)
-        removed = lab.down(notify)
+        removed = provider.destroy(notify)
         workspace.paths.known_hosts.unlink(missing_ok=True)
     return removed
 

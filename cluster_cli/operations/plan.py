@@ -9,7 +9,8 @@ from cluster_cli.operations.existing.inspection import inspect_nodes
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.up import CONTACT, apply, contact_all
-from cluster_cli.providers.containers.workspace_lab import lab_nodes, open_lab
+from cluster_cli.providers.interface import RUNNING
+from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.stages import LAB, stages_for
 from cluster_cli.runs.node_state.work import plan_work
 from cluster_cli.runs.outcome import Outcome
@@ -64,7 +65,7 @@ def compute_plan(run: Run, *, only: Sequence[str] = (), nodes: Sequence[str] = (
     refuse_bad_certificates(run.workspace)
     refuse_missing_secrets(run.workspace)
     refuse_role_variables(run.workspace.topology, run.workspace.paths)
-    changes = lab_node_changes(run)
+    changes = node_changes(run)
     outcome = Outcome()
     absent = {change.node for change in changes}
     selected = [
@@ -88,18 +89,18 @@ def compute_plan(run: Run, *, only: Sequence[str] = (), nodes: Sequence[str] = (
     return Plan(tuple(changes), outcome, existing.replaced)
 
 
-def lab_node_changes(run: Run) -> list[Change]:
-    """Return a change that creates or starts each lab node that is not running."""
+def node_changes(run: Run) -> list[Change]:
+    """Return a change that creates or starts each node that is not running."""
     if not run.workspace.topology.traits.creates_nodes:
         return []
-    with run.stage(LAB, "Check the lab's nodes"):
-        states = open_lab(run.workspace).states(lab_nodes(run.workspace.topology))
+    with run.stage(LAB, f"Check the {run.workspace.topology.traits.noun}'s nodes"):
+        states = open_provider(run.workspace).states(compare=True)
     return [
         Change(name, LAB, "start the node", action="start node")
         if name in states
         else Change(name, LAB, "create the node", action=CREATE)
         for name in run.workspace.topology.nodes
-        if states.get(name) != "running"
+        if states.get(name) != RUNNING
     ]
 
 

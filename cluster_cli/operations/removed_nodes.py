@@ -1,4 +1,4 @@
-"""Delete lab nodes that are no longer in the topology. They keep serving clients until they are deleted."""
+"""Delete created nodes that are no longer in the topology. They keep serving clients until they are deleted."""
 
 import time
 from collections.abc import Mapping, Sequence
@@ -6,11 +6,10 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
-from cluster_cli.base.outcome import Outcome
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade.losses import BACKUP_KINDS, refuse_removed_backups
-from cluster_cli.providers.containers.lab import Lab
-from cluster_cli.providers.containers.workspace_lab import lab_nodes, open_lab
+from cluster_cli.providers.interface import Provider
+from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
 from cluster_cli.services.backup.status import QUERY, last_runs
@@ -23,26 +22,25 @@ NO_BACKUPS = '{"databases": {}}'
 
 
 def removed_nodes(workspace: Workspace) -> list[str]:
-    """Return the lab's nodes that are not in the topology. Return [] if there is no lab or no container engine.
+    """Return the provider's nodes that are not in the topology. Return [] if the provider cannot be used.
 
     Raises ClusterError if removing nodes from the topology has changed the automatic addresses of other nodes, or
-    if a lab with this name was created from another topology file.
+    if a cluster with this name was created from another topology file.
     """
     try:
-        lab = open_lab(workspace)
+        provider = open_provider(workspace)
     except ClusterError:
         return []
-    states = lab.states(lab_nodes(workspace.topology))
-    return [name for name in states if name not in workspace.topology.nodes]
+    return [name for name in provider.states(compare=True) if name not in workspace.topology.nodes]
 
 
 def run_on_removed_nodes(workspace: Workspace, program: str) -> dict[str, str]:
     """Run a Python program on the removed nodes. Return each node's output, or "" where the program failed."""
-    if not workspace.topology.traits.creates_nodes or not (names := removed_nodes(workspace)):
+    if not (names := removed_nodes(workspace)):
         return {}
-    lab = open_lab(workspace)
-    results = {name: lab.exec(name, ["python3", "-I", "-c", program]) for name in names}
-    return {name: result.stdout if result.returncode == 0 else "" for name, result in results.items()}
+    provider = open_provider(workspace)
+    results = {name: provider.run(name, ["python3", "-I", "-c", program]) for name in names}
+    return {name: result.stdout if result.rc == 0 else "" for name, result in results.items()}
 
 
 def remove(run: Run, names: Sequence[str]) -> None:
@@ -54,13 +52,13 @@ def remove(run: Run, names: Sequence[str]) -> None:
         return
     with run.stage(STAGE, TITLE):
         workspace = run.workspace
-        lab, document = open_lab(workspace), gather(workspace.topology, workspace.render())
+        provider, document = open_provider(workspace), gather(workspace.topology, workspace.render())
         refuse_data_loss(names, DATABASES.of(document))
         if BACKUPS.of(document):
             refuse_removed_backups(
-                with_backups(document, {name: backup_report(lab, name) for name in names}), names
+                with_backups(document, {name: backup_report(provider, name) for name in names}), names
             )
-        lab.remove(names, lambda node, text: run.emit(Step(STAGE, text, node, keep=True)))
+        provider.remove(names, lambda node, text: run.emit(Step(STAGE, text, node, keep=True)))
 
 
 def postpone_removal(run: Run, names: Sequence[str]) -> None:
@@ -73,10 +71,10 @@ def postpone_removal(run: Run, names: Sequence[str]) -> None:
         )
 
 
-def backup_report(lab: Lab, node: str) -> Mapping[str, Any] | None:
+def backup_report(provider: Provider, node: str) -> Mapping[str, Any] | None:
     """Return a node's report of its last backups, or None if the node is unreachable. The report can be empty."""
-    result = lab.exec(node, ["sh", "-c", f"{QUERY} 2>/dev/null || echo '{NO_BACKUPS}'"])
-    return Outcome(result.returncode, result.stdout, result.stderr).json({}) or None
+    result = provider.run(node, ["sh", "-c", f"{QUERY} 2>/dev/null || echo '{NO_BACKUPS}'"])
+    return result.json({}) or None
 
 
 def with_backups(document: Mapping[str, Any], reports: Mapping[str, Mapping[str, Any] | None]) -> dict[str, Any]:

@@ -16,7 +16,7 @@ from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect_nodes
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import postpone_removal, remove
-from cluster_cli.providers.containers.workspace_lab import start_nodes
+from cluster_cli.providers.lifecycle import start_nodes
 from cluster_cli.render.stages import CERTIFICATE_STAGES, LAB, Stage, stages_for
 from cluster_cli.runs.in_order import converge_in_order
 from cluster_cli.runs.node_state.work import Work, delete_records, plan_work, record_applied_roles, report_skipped
@@ -35,7 +35,7 @@ from cluster_cli.services.backup.own_files import all_copy_nodes, extra_copy_nod
 from cluster_cli.services.ntp import no_upstream_warning
 
 CONTACT, VERIFY = "contact", "verify"
-TITLES = {LAB: "Create the lab's nodes", CONTACT: "Connect to every node", VERIFY: "Verify every node"}
+TITLES = {CONTACT: "Connect to every node", VERIFY: "Verify every node"}
 NO_CONSENT = Consent()
 
 
@@ -76,8 +76,9 @@ def up(
 ) -> Outcome:
     """Apply the topology and verify it.
 
-    Missing lab nodes are always created. If `only` is just "lab", nothing else is done. Raises ClusterError if
-    nothing could be done. Other failures, such as a failed task or an unreachable node, are in the outcome.
+    Missing nodes are always created, if the provider creates nodes. If `only` is just "lab", nothing else is done.
+    Raises ClusterError if nothing could be done. Other failures, such as a failed task or an unreachable node, are
+    in the outcome.
 
     Args:
         only: The stages to run. If it is empty, all stages are run.
@@ -99,7 +100,7 @@ def up(
     if (
         workspace.topology.traits.creates_nodes or LAB in only
     ):  # start_nodes raises an error if the cluster is not a lab
-        with run.stage(LAB, TITLES[LAB]):
+        with run.stage(LAB, f"Create the {workspace.topology.traits.noun}'s nodes"):
             start_nodes(workspace, lambda node, text: run.emit(Step(LAB, text, node)), may_delete=may_delete)
     outcome = Outcome()
     reachable = contact_all(run, outcome, nodes)

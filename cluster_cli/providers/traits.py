@@ -68,7 +68,8 @@ CONTAINERS = Traits(
 EXISTING = Traits(implementation="cluster_cli.providers.existing.provider:ExistingMachines")
 
 PROVIDERS = {"podman": CONTAINERS, "docker": CONTAINERS, "existing": EXISTING}  # by the value of `provider`
-DEFAULT_PROVIDER = "existing"
+OWN_MACHINES = "existing"  # the default provider, and that of adopted and imported machines
+CONTAINER_ENGINES = [name for name, traits in PROVIDERS.items() if traits is CONTAINERS]
 
 if TYPE_CHECKING:
     ProviderName = str

@@ -4,7 +4,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
-from cluster_cli.providers.traits import DEFAULT_PROVIDER, PROVIDERS, ProviderName, Traits
+from cluster_cli.providers.traits import OWN_MACHINES, PROVIDERS, ProviderName, Traits
 from cluster_cli.topology.applications import Application
 from cluster_cli.topology.backup import Backup
 from cluster_cli.topology.base import Model, NodeList, Weight
@@ -198,7 +198,7 @@ class Topology(Model):
 
     name: Name = Field(description="Name of the cluster.")
     provider: ProviderName = Field(
-        default=DEFAULT_PROVIDER,
+        default=OWN_MACHINES,
         description="`podman` or `docker` creates the nodes as containers (a lab). `existing` uses your own "
         "machines.",
     )
@@ -272,7 +272,6 @@ class Topology(Model):
         """Return whether a node uses the kernel of the control machine, and so its clock and its disk."""
         return self.traits.shares_kernel(self, node)
 
-    @property
-    def is_lab(self) -> bool:
-        """Return whether the cluster is a lab, in which the nodes are containers."""
-        return self.provider != "existing"
+    def release_of(self, node: str) -> str:
+        """Return the release of a node's image. It applies only if the provider builds the images."""
+        return self.nodes[node].release or self.lab.release

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from rich.text import Text
 
 from cluster_cli.commands.show.columns import Columns
-from cluster_cli.providers.containers.probe import Check
+from cluster_cli.providers.interface import Check
 
 STATUS_LABELS = {"ok": ("ok", "green"), "warn": ("warn", "yellow"), "fail": ("fail", "red")}
 

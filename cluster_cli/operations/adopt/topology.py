@@ -11,6 +11,7 @@ from cluster_cli.operations.adopt import balancers, databases, keepalived
 from cluster_cli.operations.adopt.balancer import Balancer
 from cluster_cli.operations.adopt.machines import Machine, ssh_settings
 from cluster_cli.operations.adopt.source import ReviewNote, Sourced, SourceLine
+from cluster_cli.providers.traits import OWN_MACHINES
 
 
 @dataclass(frozen=True)
@@ -56,7 +57,7 @@ def draft_topology(name: str, machines: Sequence[Machine]) -> Draft:
     common = common_ssh([dict(ssh_settings(item, str(main_addresses[item.name].ip))) for item in machines])
     document: dict[str, Any] = {
         "name": name,
-        "provider": "existing",
+        "provider": OWN_MACHINES,
         "network": {"subnet": str(main_network)},
         **({"ssh": common} if common else {}),
         "system": system_settings(machines),

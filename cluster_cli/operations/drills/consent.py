@@ -9,7 +9,7 @@ from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.status.gather import gather, pending_note
-from cluster_cli.providers.containers.workspace_lab import is_down
+from cluster_cli.providers.lifecycle import is_down
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
@@ -58,7 +58,7 @@ def refuse_unhealthy(workspace: Workspace, action: str = "a drill", *, can_force
     """
     if is_down(workspace):
         hint = f"start it: cluster up {short_path(workspace)}"
-        raise ClusterError(f"the lab {workspace.topology.name} is down", hint=hint)
+        raise ClusterError(f"the {workspace.topology.traits.noun} {workspace.topology.name} is down", hint=hint)
     document = gather(workspace.topology, workspace.inventory)
     problems = [text for text in (*document["problems"], pending_note(document)) if text]
     if problems:

@@ -13,7 +13,7 @@ from cluster_cli.base.node_programs import UNPACK_SCRIPT, program_files
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.fault import NO_POWER, Victim
-from cluster_cli.providers.containers.workspace_lab import open_lab
+from cluster_cli.providers.loading import open_provider
 from cluster_node.drill.fault import REFUSED_PREFIX
 
 
@@ -64,9 +64,9 @@ print(time.time() - float(open(folder + "/begun").read()))
 
 
 def cut_power(victim: Victim) -> float:
-    """Kill the container of a lab node, as in a power failure, and return the Unix time of the kill."""
+    """Switch a node off with the provider's power switch, and return the Unix time at which that began."""
     kill_time = time.time()
-    open_lab(victim.workspace).kill(victim.host.name)
+    open_provider(victim.workspace).power_off(victim.host.name)
     return kill_time
 
 

@@ -8,7 +8,8 @@ from cluster_cli.control.database.live import CLIENTS, LiveDatabase
 from cluster_cli.control.database.shell import find_writer
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.writer_questions import NOT_READ_ONLY, PRIMARY_QUERIES
-from cluster_cli.providers.containers.workspace_lab import open_lab
+from cluster_cli.providers.interface import RUNNING
+from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.workspace import Workspace
 from cluster_node.drill.fault import DRILL_DIR, REQUEST_FILE
 
@@ -28,10 +29,10 @@ RETRY_END = f"if [ -e {REQUEST_FILE} ]; then exec python3 -IB {DRILL_DIR}/progra
 
 
 def start_node(workspace: Workspace, leftover: Leftover) -> None:
-    """Start a lab node that a drill has stopped."""
-    lab = open_lab(workspace)
-    if lab.states().get(leftover["node"]) != "running":
-        lab.start(leftover["node"])
+    """Start a node that a drill has switched off."""
+    provider = open_provider(workspace)
+    if provider.states().get(leftover["node"]) != RUNNING:
+        provider.power_on(leftover["node"])
 
 
 def end_fault(workspace: Workspace, leftover: Leftover) -> None:

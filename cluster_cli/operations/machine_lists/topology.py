@@ -13,6 +13,7 @@ from cluster_cli.operations.adopt.yaml_text import to_yaml
 from cluster_cli.operations.machine_lists.machine import ListedMachine
 from cluster_cli.operations.machine_lists.notes import Report, one_line, usable_machines
 from cluster_cli.operations.machine_lists.read import read_machine_list
+from cluster_cli.providers.traits import OWN_MACHINES
 from cluster_cli.topology.base import DEFAULT_USER
 from cluster_cli.topology.model import Ssh
 
@@ -40,7 +41,7 @@ def topology_text(name: str, source: Path, report: Report) -> str:
     for line in doubts(machines, subnet):
         note(line)
     nodes = {machine.name: Sourced(node_entry(machine), groups_comment(machine)) for machine in machines}
-    document = {"name": name, "provider": "existing", "network": {"subnet": str(subnet)}, "nodes": nodes}
+    document = {"name": name, "provider": OWN_MACHINES, "network": {"subnet": str(subnet)}, "nodes": nodes}
     comments = "".join(f"# Note: {line}\n" for line in notes)
     return HEADER.format(source=one_line(source.name)) + comments + to_yaml(document)
 

@@ -41,7 +41,7 @@ def add_nodes(request: Addition) -> Result:
     """Add nodes to the cluster. Nodes that an interrupted command has added to the file are only set up."""
     workspace = Workspace.open(request.cluster)
     if request.inventory:
-        refuse_lab(workspace)
+        refuse_created_nodes(workspace)
     if request.like:
         workspace.host(request.like)
     changed, nodes = (
@@ -64,7 +64,9 @@ def add_named_nodes(workspace: Workspace, request: Addition) -> TopologyChange:
         (node, {key: add_to_address(value, number) for key, value in first.items()})
         for number, node in enumerate(nodes if nodes[0] not in existing else ())
     ]
-    has_auto_addresses = workspace.topology.is_lab and not all(node.address for node in existing.values())
+    has_auto_addresses = workspace.topology.traits.assigns_addresses and not all(
+        node.address for node in existing.values()
+    )
     edit = partial(add_entries, entries, like, at_end=has_auto_addresses and not request.address)
     hint = "use --address for an existing machine, or correct the problems listed above"
     changed = prepare_change(workspace, nodes, edit, Refusal(f"{' and '.join(nodes)} cannot be added", hint))
@@ -146,11 +148,11 @@ def tell_note(line: str) -> None:
     tell(f"note: {line}")
 
 
-def refuse_lab(workspace: Workspace) -> None:
-    """Raise ClusterError if the cluster is a lab, because a lab creates its own nodes."""
-    if workspace.topology.is_lab:
+def refuse_created_nodes(workspace: Workspace) -> None:
+    """Raise ClusterError if the cluster's provider creates the nodes."""
+    if workspace.topology.traits.creates_nodes:
         raise ClusterError(
-            "a lab creates its own nodes, so --inventory cannot be used",
+            f"a {workspace.topology.traits.noun} creates its own nodes, so --inventory cannot be used",
             where=str(workspace.paths.topology),
             hint="cluster node add NODE",
             code=Exit.USAGE,

@@ -10,7 +10,7 @@ from cluster_cli.operations.topology_change import TopologyChange
 from cluster_cli.operations.trust import accept_key
 from cluster_cli.operations.upgrade import progress
 from cluster_cli.operations.upgrade.machine_settings import write_settings
-from cluster_cli.providers.containers.workspace_lab import build_images
+from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_command
 
@@ -18,13 +18,14 @@ from cluster_cli.runs.run import record_command
 def prepare_machine(
     workspace: Workspace, changed: TopologyChange, node: str, settings: Mapping[str, str], options: Options
 ) -> Mapping[str, str]:
-    """In a lab, build the new node's image. Otherwise, accept the new machine's host key, and test the login.
+    """Build the new node's image, or accept the host key of a machine of the user and test the login.
 
     Return the node's new settings. If the topology sets a host key for the node, they include the new host key.
     If the new machine is a different machine, the old machine continues to serve clients during this step.
     """
-    if workspace.topology.is_lab:
-        build_images(workspace, [node], changed.topology.nodes[node].release)
+    if workspace.topology.traits.builds_images:
+        open_provider(workspace).build_images([node], changed.topology.nodes[node].release)
+    if workspace.topology.traits.creates_nodes:
         return settings
     new_workspace = replace(workspace, topology=changed.topology)
     if not changed.diff and node not in progress.nodes_to_repeat(workspace):
@@ -42,10 +43,14 @@ def prepare_machine(
 
 def refuse_invalid_settings(workspace: Workspace, node: str, settings: Mapping[str, str]) -> None:
     """Raise ClusterError if the provider does not support an option, or if SSH would reach the old machine."""
-    unsupported, provider = (
-        (("address", "host"), "a lab") if workspace.topology.is_lab else (("release",), "existing machines")
-    )
-    if conflicting := [name for name in unsupported if name in settings]:
+    traits = workspace.topology.traits
+    supported = {
+        "address": not traits.creates_nodes,
+        "host": not traits.sets_up_ssh,
+        "release": traits.builds_images,
+    }
+    if conflicting := [name for name, is_supported in supported.items() if name in settings and not is_supported]:
+        provider = f"a {traits.noun}" if traits.creates_nodes else "existing machines"
         message = f"--{'ssh-host' if conflicting[0] == 'host' else conflicting[0]} cannot be used with {provider}"
         raise ClusterError(message, where=str(workspace.paths.topology), hint="remove it", code=Exit.USAGE)
     if "address" in settings and "host" not in settings and workspace.topology.nodes[node].ssh.host:

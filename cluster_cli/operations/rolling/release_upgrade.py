@@ -27,7 +27,7 @@ from cluster_cli.operations.upgrade.releases import (
     points_of_no_return,
     version_changes,
 )
-from cluster_cli.providers.containers.workspace_lab import build_images, node_suite
+from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.node_edits.release import set_release
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_run
@@ -62,12 +62,12 @@ class ReleaseUpgrade:
         topology, names = self.workspace.topology, self.nodes or tuple(self.workspace.topology.nodes)
         releases = self.current_releases()
         self.old_releases = {node: release for node, release in releases.items() if node in names}
-        refuse_downgrade(self.old_releases, self.release, lab=topology.is_lab)
+        refuse_downgrade(self.old_releases, self.release, can_replace=topology.traits.builds_images)
         interrupted = (*self.incomplete_nodes, *progress.nodes_to_repeat(self.workspace))
         document = gather(topology, self.workspace.inventory)
         skipped = (
             {node: describe_data_at_risk(topology, document, node) for node in self.old_releases}
-            if topology.is_lab
+            if topology.traits.builds_images
             else {}
         )
         skipped = {node: f"because {data} would be lost" for node, data in skipped.items() if data}
@@ -88,7 +88,7 @@ class ReleaseUpgrade:
                         version_changes(self.old_releases[node], self.release, self.workspace.host(node).groups)
                     ),
                     effects=list(client_effects(topology, document, node)),
-                    losses=list(data_only_on_node(topology, node)) if topology.is_lab else (),
+                    losses=list(data_only_on_node(topology, node)) if topology.traits.builds_images else (),
                     continues=node in interrupted,
                 )
                 for node in nodes
@@ -100,9 +100,9 @@ class ReleaseUpgrade:
     def current_releases(self) -> dict[str, str]:
         """Return the current release of each node."""
         topology = self.workspace.topology
-        if topology.is_lab:
+        if topology.traits.builds_images:
             refuse_custom_image(topology)
-            return {node: node_suite(topology, node) for node in topology.nodes}
+            return {node: topology.release_of(node) for node in topology.nodes}
         systems = packages.query_updates(self.workspace.inventory.hosts)
         self.incomplete_nodes = [node for node, system in systems.items() if system.upgrading]
         changing = self.nodes or tuple(systems)
@@ -113,9 +113,9 @@ class ReleaseUpgrade:
 
     def prepare(self, nodes: Sequence[str]) -> None:
         """In a lab, build the container images for the new nodes before the first node is changed."""
-        if self.workspace.topology.is_lab:
+        if self.workspace.topology.traits.builds_images:
             tell("preparing the container image for the new nodes")
-            build_images(self.workspace, nodes, self.release)
+            open_provider(self.workspace).build_images(nodes, self.release)
 
     def node_change(self, plan: NodePlan) -> NodeChange:
         """Return the change that upgrades one node.
@@ -124,7 +124,7 @@ class ReleaseUpgrade:
         point of no return. It would have to copy its data from the other nodes, and the old software cannot use
         data that was copied from a newer version.
         """
-        if self.workspace.topology.is_lab:
+        if self.workspace.topology.traits.builds_images:
             node_change, old_release = (
                 replacement_change(plan.node, {"release": self.release}, self.options),
                 self.old_releases[plan.node],
@@ -155,11 +155,9 @@ class ReleaseUpgrade:
         """If a whole lab was upgraded, set the new release once in `lab.release`, instead of on each node."""
         workspace = Workspace.open(self.options.cluster)
         topology = workspace.topology
-        if not topology.is_lab or topology.lab.release == self.release or self.nodes:
+        if not topology.traits.builds_images or topology.lab.release == self.release or self.nodes:
             return
-        others = [
-            (node, suite) for node in topology.nodes if (suite := node_suite(topology, node)) != self.release
-        ]
+        others = [(node, suite) for node in topology.nodes if (suite := topology.release_of(node)) != self.release]
         upgraded = [node for node, settings in topology.nodes.items() if settings.release == self.release]
         refusal = Refusal("`lab.release` could not be set", "each upgraded node keeps its own `release` setting")
         edit = partial(set_release, release=self.release, exceptions=others, nodes=upgraded)
@@ -207,12 +205,12 @@ def refuse_full_disks(systems: Mapping[str, NodeUpdates]) -> None:
         )
 
 
-def refuse_downgrade(releases: Mapping[str, str], target: str, *, lab: bool) -> None:
+def refuse_downgrade(releases: Mapping[str, str], target: str, *, can_replace: bool) -> None:
     """Raise ClusterError if a node's release is unknown, or is newer than the target release."""
     for node, release in releases.items():
         if release not in RELEASE_ORDER or RELEASE_ORDER.index(release) > RELEASE_ORDER.index(target):
             reason = "a system cannot be downgraded to an older release"
-            alternative = f", or: cluster node replace {node} --release {target}" if lab else ""
+            alternative = f", or: cluster node replace {node} --release {target}" if can_replace else ""
             hint = f"choose a newer release{alternative}"
             message = f"{node} runs {release or 'an unknown release'}, and cannot be upgraded to {target}"
             raise ClusterError(message, why=reason, hint=hint, code=Exit.USAGE)

@@ -62,10 +62,10 @@ def start_removal(workspace: Workspace, nodes: Sequence[str], options: Options, 
     if not options.applying:
         write_without_nodes(options, nodes)
         return
-    is_lab = workspace.topology.is_lab
-    unreachable = {} if is_lab else unreachable_machines(workspace, nodes)
-    lost = [loss for node in nodes for loss in data_only_on_node(workspace.topology, node)] if is_lab else []
-    confirm_name(" ".join(nodes), describe_removal(unreachable, lost, lab=is_lab), options.yes)
+    deleting = workspace.topology.traits.creates_nodes
+    unreachable = {} if deleting else unreachable_machines(workspace, nodes)
+    lost = [loss for node in nodes for loss in data_only_on_node(workspace.topology, node)] if deleting else []
+    confirm_name(" ".join(nodes), describe_removal(unreachable, lost, deleting=deleting), options.yes)
     result.remaining = {node: workspace.host(node).units for node in unreachable}
     release_virtual_ips(workspace, nodes, options)
     if not needs_handover(workspace.topology, nodes) or retire_nodes(
@@ -81,7 +81,8 @@ def continue_removal(workspace: Workspace, nodes: Sequence[str], options: Option
     The remaining step is to apply the topology.
     """
     if options.applying and not options.dry:
-        confirm_name(" ".join(nodes), describe_removal({}, (), lab=workspace.topology.is_lab), options.yes)
+        deleting = workspace.topology.traits.creates_nodes
+        confirm_name(" ".join(nodes), describe_removal({}, (), deleting=deleting), options.yes)
         apply_topology(options, result, removed=nodes)
 
 
@@ -107,14 +108,14 @@ def removal_refusal(workspace: Workspace, nodes: Sequence[str]) -> Refusal:
     return Refusal(f"{' and '.join(nodes)} cannot be removed", hint)
 
 
-def describe_removal(unreachable: Mapping[str, str], lost: Sequence[str], *, lab: bool) -> str:
+def describe_removal(unreachable: Mapping[str, str], lost: Sequence[str], *, deleting: bool) -> str:
     """Describe the effect of the removal for the confirmation prompt.
 
     Args:
         unreachable: The machines that do not respond, each with the reason.
         lost: Descriptions of the data that no other node has.
     """
-    if lab:
+    if deleting:
         return f"this deletes the nodes with their data{'; you will lose: ' if lost else ''}{', '.join(lost)}"
     notes = "".join(
         f"; {node} does not answer ({reason}) and will not be changed" for node, reason in unreachable.items()
@@ -135,11 +136,12 @@ def write_without_nodes(options: Options, nodes: Sequence[str]) -> None:
 def needs_handover(topology: Topology, nodes: Sequence[str]) -> bool:
     """Return whether the nodes must hand over their services before they are removed from the topology.
 
-    Outside a lab, a handover is always needed. In a lab, where nodes are containers, it is needed only if one of
-    the nodes' services sets `leaves_first`. A node must leave such a service before its container is deleted.
+    In production, a handover is always needed. For disposable nodes, it is needed only if one of their services
+    sets `leaves_first`. A node must leave such a service before it is deleted.
     """
     members = cluster_of(topology).members()
-    return not topology.is_lab or any(group.leaves_first and {*nodes} & {*group.nodes} for group in members)
+    leaves_first = any(group.leaves_first and {*nodes} & {*group.nodes} for group in members)
+    return leaves_first or not topology.traits.disposable
 
 
 def retire_nodes(
@@ -167,7 +169,7 @@ def retire_nodes(
         for only in steps if reachable else ():
             if apply_topology(options, result, only=only, is_last=False).converged.stopped:
                 return False
-    return not reachable or workspace.topology.is_lab or uninstall(reachable, options, result)
+    return not reachable or workspace.topology.traits.creates_nodes or uninstall(reachable, options, result)
 
 
 def stepwise_removal_edits(topology: Topology, nodes: Sequence[str]) -> list[Callable[[str], str]]:

@@ -30,11 +30,11 @@ from cluster_cli.operations.upgrade.machine_settings import (
 from cluster_cli.operations.upgrade.order import client_effects
 from cluster_cli.operations.upgrade.releases import RELEASE_ORDER, downgrade_obstacle
 from cluster_cli.operations.upgrade.safety import refuse_needed_node
-from cluster_cli.providers.containers.workspace_lab import node_suite, open_lab
+from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_command
 
-LAB_WARNING = "this deletes {} with its disks"
+DELETION_WARNING = "this deletes {} with its disks"
 MACHINE_WARNING = "the new machine becomes {}, and the services are uninstalled from the old one if it answers"
 
 
@@ -78,7 +78,7 @@ def replace_node(options: Replacement) -> Replaced:
         tell(f"you will lose: {lost}")
     warn_unapplied_changes(workspace)
     if not options.dry:
-        warning = (LAB_WARNING if workspace.topology.is_lab else MACHINE_WARNING).format(node)
+        warning = (DELETION_WARNING if workspace.topology.traits.creates_nodes else MACHINE_WARNING).format(node)
         confirm_name(node, f"{warning}{'; you will lose: ' if lost else ''}{lost}", options.yes)
         settings = prepare_machine(workspace, changed, node, settings, options)
         try:
@@ -91,7 +91,7 @@ def replace_node(options: Replacement) -> Replaced:
 def refuse_older_software(workspace: Workspace, document: Document, node: str, release: str) -> None:
     """Raise ClusterError if a lab node with this release could not copy its data from the other nodes."""
     topology, newer_releases = workspace.topology, RELEASE_ORDER[RELEASE_ORDER.index(release) + 1 :]
-    newer_nodes = [name for name in topology.nodes if node_suite(topology, name) in newer_releases]
+    newer_nodes = [name for name in topology.nodes if topology.release_of(name) in newer_releases]
     if node in newer_nodes and (reason := downgrade_obstacle(topology, document, node, newer_nodes)):
         message, hint = f"{node} cannot go back to {release}", "repeat the command without --release"
         raise ClusterError(message, why=f"{reason}; nothing was changed", hint=hint, code=Exit.USAGE)
@@ -108,8 +108,8 @@ def replacement_change(
     result = result or Result("replace", [node])
 
     def replace_machine(workspace: Workspace) -> None:
-        if workspace.topology.is_lab:
-            remove_container(workspace, node)
+        if workspace.topology.traits.creates_nodes:
+            delete_machine(workspace, node)
         elif is_different_machine(workspace, node, settings):
             retire_machine(workspace, node, options, result)
         write_settings(Workspace.open(options.cluster), node, settings)
@@ -131,9 +131,9 @@ def retire_machine(workspace: Workspace, node: str, options: Options, result: Re
         raise ClusterError(f"the services could not be uninstalled from the old machine of {node}", hint=hint)
 
 
-def remove_container(workspace: Workspace, node: str) -> None:
-    """Shut down a node's container, and delete it with its data."""
-    lab = open_lab(workspace)
-    if node in lab.states():
+def delete_machine(workspace: Workspace, node: str) -> None:
+    """Shut down a node's machine, and delete it with its data."""
+    provider = open_provider(workspace)
+    if node in provider.states():
         with record_command(workspace, "node-replace", {"node": node}):
-            lab.remove([node], lambda _node, _text: None)
+            provider.remove([node], lambda _node, _text: None)

@@ -140,8 +140,8 @@ def handle_failure(
     state = "was not drained before the change, so clients may notice the failure"
     if drained.topology.nodes[change.node].drained:
         state = "gets no new requests until its change is completed"
-    # Outside a lab, do not roll back an unreachable node: it might still be installing the new versions.
-    if change.rollback and (error.code != Exit.UNREACHABLE or drained.topology.is_lab):
+    # Roll back an unreachable node only if it is disposable: it might still be installing the new versions.
+    if change.rollback and (error.code != Exit.UNREACHABLE or drained.topology.traits.disposable):
         try:
             change_and_check(change.node, "is being rolled back", change.rollback, drained, options, timeline)
             undrain_node(change.node, options, timeline)

@@ -58,18 +58,17 @@ def upgrade(request: Upgrade) -> Upgraded:
         if request.release
         else PackageUpgrade(workspace, request, nodes, request.packages, everything=request.everything)
     )
-    if not (request.release and workspace.topology.is_lab):
+    replacing = bool(request.release) and workspace.topology.traits.builds_images
+    if not replacing:
         wait_for_installations(workspace)
-    plan, timeline, is_lab = upgrader.plan(), Timeline(), workspace.topology.is_lab
+    plan, timeline = upgrader.plan(), Timeline()
     tell(*plan_lines(plan))
     if plan.nodes:
         warn_unapplied_changes(workspace)
     else:
         tell("there is nothing to upgrade")
     if plan.nodes and not request.dry:
-        confirm_name(
-            workspace.topology.name, describe_upgrade(plan, deleting=bool(request.release) and is_lab), request.yes
-        )
+        confirm_name(workspace.topology.name, describe_upgrade(plan, deleting=replacing), request.yes)
         upgrader.prepare([node_plan.node for node_plan in plan.nodes])
         timeline = Timeline()
         try:

@@ -7,7 +7,6 @@ import time
 import uuid
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
-from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Network
 
 from cluster_cli.base.errors import ClusterError, Exit
@@ -18,9 +17,8 @@ from cluster_cli.providers.containers.engine import Container, Engine, NetworkAd
 from cluster_cli.providers.containers.node_setup import prepare_node, wait_for_boot, wait_for_sshd
 from cluster_cli.providers.containers.plan import LabNode, Step
 from cluster_cli.providers.containers.recipe import CGROUP_V2_SUITES, VOLUMES, Recipe
+from cluster_cli.providers.interface import Machine, Notify
 
-__all__ = ["Lab", "LabNode", "NodeState", "Notify"]
-Notify = Callable[[str, str], None]
 PARALLEL_NODES = 8
 PROGRESS_SECONDS = 10.0
 SHUTDOWN_SECONDS = 120  # longer than the 90 s that systemd gives a service to stop
@@ -32,23 +30,6 @@ PEER_LINKS_SCRIPT = r"""[ -z "$1" ] || set -- $(ip -4 -o address show to "$1" | 
 for link in ${1:-eth0 eth1 eth2 eth3}; do
   if [ -e "/sys/class/net/$link/iflink" ]; then cat "/sys/class/net/$link/iflink"; fi
 done"""
-
-
-@dataclass(frozen=True)
-class NodeState:
-    """A running node.
-
-    Attributes:
-        host_keys: The node's SSH host keys, as lines such as "ssh-ed25519 AAAA...".
-        created: Whether this call of `Lab.up` created the node.
-        started: Whether this call of `Lab.up` started the node.
-    """
-
-    name: str
-    address: IPv4Address
-    host_keys: tuple[str, ...]
-    created: bool
-    started: bool
 
 
 class Lab:
@@ -84,7 +65,7 @@ class Lab:
         notify: Notify,
         *,
         may_delete: bool = False,
-    ) -> dict[str, NodeState]:
+    ) -> dict[str, Machine]:
         """Create and start the nodes, and give `admin_user` sudo and SSH access with `authorized_key`.
 
         Existing nodes are kept. If nodes fail, a single ClusterError reports all of them.
@@ -137,7 +118,7 @@ class Lab:
             if steps[name] in CREATE_STEPS:
                 self._ensure_image(recipe, notify)
 
-        def bring_up(node: LabNode) -> NodeState:
+        def bring_up(node: LabNode) -> Machine:
             if (step := steps[node.name]) is not Step.KEEP:
                 is_empty = node.name in containers and containers[node.name].state == plan.NEVER_STARTED
                 step = self._apply_step(
@@ -155,17 +136,11 @@ class Lab:
                 wait_for_sshd(self.engine, self._container_name(node.name), node.name, node.ssh_address)
             if report.failed_units:
                 notify(node.name, f"started with failed units: {', '.join(report.failed_units)}")
-            return NodeState(
-                node.name,
-                node.address,
-                report.host_keys,
-                created=step in CREATE_STEPS,
-                started=step is not Step.KEEP,
-            )
+            return Machine(node.address, report.host_keys)
 
-        states = {state.name: state for state in _on_all(nodes, bring_up, notify)}
+        machines = _on_all(nodes, bring_up, notify)
         self._pin_mac_addresses()
-        return states
+        return machines
 
     def down(self, notify: Notify) -> list[str]:
         """Remove all containers, their anonymous volumes and the networks. Return the removed objects' names.
@@ -421,20 +396,20 @@ class Lab:
             raise
 
 
-def _on_all(nodes: Sequence[LabNode], work: Callable[[LabNode], NodeState], notify: Notify) -> list[NodeState]:
+def _on_all(nodes: Sequence[LabNode], work: Callable[[LabNode], Machine], notify: Notify) -> dict[str, Machine]:
     """Run `work` for all nodes in parallel. When all calls have finished, raise one error for all failures."""
     with ThreadPoolExecutor(PARALLEL_NODES) as pool:
         futures = [(node, pool.submit(work, node)) for node in nodes]
         while pending := wait([future for _, future in futures], PROGRESS_SECONDS).not_done:
             notify("", f"waiting for {', '.join(node.name for node, future in futures if future in pending)}")
-    states, failures = [], []
+    machines, failures = {}, []
     for node, future in futures:
         try:
-            states.append(future.result())
+            machines[node.name] = future.result()
         except ClusterError as failure:
             failures.append((node.name, failure))
     if not failures:
-        return states
+        return machines
     name, first_error = next((entry for entry in failures if entry[1].code == Exit.LOCKED), failures[0])
     if len(failures) == 1 or first_error.code == Exit.LOCKED:
         raise ClusterError(

@@ -1,6 +1,6 @@
 """Decide what `up` does with each lab node, based on the state and labels of its container."""
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from ipaddress import IPv4Address, IPv4Network
@@ -10,6 +10,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.providers.containers.engine import DEAD, Container
 from cluster_cli.providers.containers.network import MAIN_NETWORK
 from cluster_cli.providers.containers.recipe import DEFAULT_SUITE
+from cluster_cli.providers.interface import NodesWithDataError
 
 LAB_LABEL = "io.cluster.lab"
 NODE_LABEL = "io.cluster.node"
@@ -67,18 +68,6 @@ class Step(Enum):
 def address_label(purpose: str) -> str:
     """Return the label that stores a node's address on a network."""
     return ADDRESS_LABEL if purpose == MAIN_NETWORK else f"{ADDRESS_LABEL}.{purpose}"
-
-
-class NodesWithDataError(ClusterError):
-    """`up` would have to delete existing nodes with their data, and the user has not agreed to that."""
-
-    def __init__(self, nodes: Collection[str], reason: str, alternative: str) -> None:
-        super().__init__(
-            "`up` would delete stopped nodes with all their data; nothing was changed",
-            where=", ".join(sorted(nodes)),
-            why=reason,
-            hint=f"{alternative}; or delete and re-create them: cluster up --remove-nodes",
-        )
 
 
 def require_consent(containers: Mapping[str, Container], reason: str, alternative: str, *, agreed: bool) -> None:

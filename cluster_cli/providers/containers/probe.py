@@ -1,29 +1,17 @@
 """Check whether this machine can run a lab, for `cluster doctor`."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
-from typing import Literal
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.providers.containers import host
 from cluster_cli.providers.containers.engine import Engine
 from cluster_cli.providers.containers.engine_differences import DIALECTS, Dialect
 from cluster_cli.providers.containers.image import NEEDED_GIB
+from cluster_cli.providers.interface import Check, Status
 
-Status = Literal["ok", "warn", "fail"]
 INOTIFY_PER_NODE = 8  # inotify instances; a minimal node was measured to use 7
 TYPICAL_NODE_COUNT = 16  # a warning is shown if the inotify limit allows fewer nodes
 MIN_OPEN_FILES = 4096
-
-
-@dataclass(frozen=True)
-class Check:
-    """The result of a check. `hint` says how to fix the problem, and is empty if the check passed."""
-
-    name: str
-    status: Status
-    detail: str
-    hint: str = ""
 
 
 def run_checks(engine_name: str) -> list[Check]:

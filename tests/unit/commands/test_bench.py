@@ -8,7 +8,6 @@ from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.commands.main import Session, cluster
-from cluster_cli.operations.drills import consent
 
 TOPOLOGY = """
 name: shop
@@ -29,13 +28,12 @@ load_balancers:
 web: {shop: {nodes: [web1, web2]}, intern: {nodes: [web1], port: 8080}}
 databases: {main: {nodes: [db1, db2, db3], through: edge}}
 """
+pytestmark = pytest.mark.usefixtures("hypervisor")
 
 
 @pytest.fixture(autouse=True)
-def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Write a topology file. The lab is reported as down, so no test sends any load."""
-    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
-    monkeypatch.setattr(consent, "is_down", lambda _: True)
+def folder(tmp_path: Path) -> Path:
+    """Write a topology file. The lab is down, so no test sends any load."""
     (tmp_path / "topology.yml").write_text(TOPOLOGY)
     return tmp_path
 

@@ -14,6 +14,7 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.operations.drills import catalogue, consent
 from cluster_cli.operations.drills.catalogue import Drill
+from tests.unit.providers.fake import Hypervisor
 
 TOPOLOGY = """
 name: shop
@@ -22,13 +23,12 @@ network: {subnet: 10.89.40.0/24}
 nodes: {a: {}, b: {}, c: {}}
 databases: {main: {nodes: [a, b, c]}}
 """
+pytestmark = pytest.mark.usefixtures("hypervisor")
 
 
 @pytest.fixture(autouse=True)
-def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Write a topology file. The lab is reported as down, so no drill starts."""
-    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
-    monkeypatch.setattr(consent, "is_down", lambda _: True)
+def folder(tmp_path: Path) -> Path:
+    """Write a topology file. The lab is down, so no drill starts."""
     (tmp_path / "topology.yml").write_text(TOPOLOGY)
     return tmp_path
 
@@ -62,21 +62,21 @@ def test_only_one_choice_is_accepted(folder: Path, words: tuple[str, ...]) -> No
 
 @pytest.mark.parametrize(("words", "expected"), [((), "not healthy"), (("--force",), "confirmation")])
 def test_an_unhealthy_cluster_needs_force(
-    folder: Path, words: tuple[str, ...], expected: str, monkeypatch: pytest.MonkeyPatch
+    folder: Path, words: tuple[str, ...], expected: str, hypervisor: Hypervisor, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def confirm(*_: object, **__: object) -> None:
         raise ClusterError("the drill got as far as the confirmation")
 
-    monkeypatch.setattr(consent, "is_down", lambda _: False)
+    hypervisor.states["a"] = "running"
     monkeypatch.setattr(consent, "gather", lambda *_: {"problems": ["b is unreachable"], "nodes": {}})
     monkeypatch.setattr(consent, "confirm_drills", confirm)
     assert expected in str(drill(folder, "database/main/node-killed", *words).exception)
 
 
 def test_even_force_does_not_hide_the_data_of_an_unhealthy_cluster(
-    folder: Path, monkeypatch: pytest.MonkeyPatch
+    folder: Path, hypervisor: Hypervisor, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(consent, "is_down", lambda _: False)
+    hypervisor.states["a"] = "running"
     monkeypatch.setattr(consent, "gather", lambda *_: {"problems": ["b is unreachable"], "nodes": {}})
     error = drill(folder, "database/main/data-lost", "--force").exception
     assert isinstance(error, ClusterError)

@@ -10,7 +10,7 @@ from click.testing import CliRunner, Result
 from cluster_cli.base.errors import Exit
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.nodes import contact, ssh
-from cluster_cli.operations.rolling import changes, new_machine, replacement
+from cluster_cli.operations.rolling import changes, replacement
 from cluster_cli.operations.rolling.changes import Options
 from cluster_cli.operations.rolling.turns import NodeChange
 from cluster_cli.render.workspace import Workspace
@@ -22,14 +22,13 @@ MACHINES = LAB.replace("provider: podman\nlab: {release: trixie} # Debian 13\n",
 for number, name in enumerate(("lb1", "lb2", "web1", "web2", "db1", "db2", "db3"), 11):
     MACHINES = MACHINES.replace(f"  {name}: {{}}\n", f"  {name}: {{address: 10.89.44.{number}}}\n")
 OLD_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOldOldOldOldOldOldOldOldOldOldOldOldOldOldO"
+pytestmark = pytest.mark.usefixtures("hypervisor")
 
 
 @pytest.fixture(autouse=True)
-def turns(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
+def turns(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Record the nodes that would be replaced. db3 is down."""
-    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     monkeypatch.setattr(replacement, "gather", lambda *_: document("db3"))
-    monkeypatch.setattr(new_machine, "build_images", lambda *_: None)
     monkeypatch.setattr(ssh, "run", lambda host, *_, **__: ssh.CommandResult(host.name, 0, "", ""))
     monkeypatch.setattr(ssh, "close_all", lambda _: None)
     nodes: list[str] = []

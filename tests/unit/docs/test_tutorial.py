@@ -108,7 +108,9 @@ def test_stages_of_up(inventory: Inventory) -> None:
 
 def events(documented: str, names: list[str]) -> Iterator[Event]:
     """Yield the events of a run whose final screen is the sample `documented`."""
-    titles = TITLES | {EXISTING: TITLE} | {stage.name: stage.title for stage in STAGES}
+    titles = (
+        TITLES | {"lab": "Create the lab's nodes", EXISTING: TITLE} | {stage.name: stage.title for stage in STAGES}
+    )
     yield RunStarted("r1", "tutorial", "up", tuple(names), ())
     for name, minutes, rest, changed, passed, _ in STAGE.findall(documented):
         yield StageStarted(name, titles[name])

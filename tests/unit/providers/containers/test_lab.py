@@ -13,7 +13,9 @@ from cluster_cli.providers.containers import image, lab, network, plan
 from cluster_cli.providers.containers.command import ProcessResult
 from cluster_cli.providers.containers.engine import DEAD, Container, Engine
 from cluster_cli.providers.containers.engine_differences import PODMAN
-from cluster_cli.providers.containers.lab import Lab, LabNode
+from cluster_cli.providers.containers.lab import Lab
+from cluster_cli.providers.containers.plan import LabNode
+from cluster_cli.providers.interface import NodesWithDataError
 
 SUBNET = IPv4Network("10.89.9.0/24")
 NODES = [LabNode("db1", IPv4Address("10.89.9.11"))]
@@ -89,7 +91,7 @@ def test_a_node_that_must_be_created_again_needs_consent(tmp_path: Path, cause: 
         starts=True,
     )
     subnet = IPv4Network("10.89.8.0/23") if cause == "subnet" else SUBNET
-    with pytest.raises(plan.NodesWithDataError, match="db1") as caught:
+    with pytest.raises(NodesWithDataError, match="db1") as caught:
         up(engine, topology, subnet)
     assert "--remove-nodes" in caught.value.hint
     assert engine.removed == []

@@ -1,0 +1,62 @@
+"""Start a cluster's nodes, and ask for their state, in the same way for every provider."""
+
+from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.nodes import ssh
+from cluster_cli.nodes.contact import pin_host_keys
+from cluster_cli.providers.interface import RUNNING, Notify
+from cluster_cli.providers.loading import open_provider
+from cluster_cli.render.workspace import Workspace
+from cluster_cli.security.access.operator_key import ensure_operator_key
+from cluster_cli.topology.addresses import cluster_addresses
+
+
+def not_a_lab(workspace: Workspace) -> ClusterError:
+    """Return the error for a command that works only in a lab."""
+    topology = workspace.topology
+    consequence = (
+        "its machines count as production"
+        if topology.traits.creates_nodes
+        else "`cluster` does not create or remove its machines"
+    )
+    return ClusterError(
+        f"{topology.name} is not a lab",
+        where=str(workspace.paths.topology),
+        why=f"its provider is `{topology.provider}`, so {consequence}",
+        hint="for a lab, set `provider: podman`",
+        code=Exit.USAGE,
+    )
+
+
+def start_nodes(workspace: Workspace, notify: Notify, *, may_delete: bool = False) -> None:
+    """Create missing nodes, start stopped ones, and store their host keys. See `Provider.create`.
+
+    Raises ClusterError if the provider creates no nodes, or if a node did not get its address.
+    """
+    traits = workspace.topology.traits
+    if not traits.creates_nodes:
+        raise not_a_lab(workspace)
+    provider = open_provider(workspace)
+    public_key = ensure_operator_key(workspace) if traits.sets_up_ssh else ""
+    machines = provider.create(public_key, notify, may_delete=may_delete)
+    for name, address in cluster_addresses(workspace.topology).items():
+        if machines[name].address != address:  # another machine may answer at the topology's address
+            raise ClusterError(
+                "the node has another address than in the topology",
+                where=name,
+                why=f"the provider reports {machines[name].address} instead of {address}",
+                hint=f"put its address in the topology: {name}: {{address: {machines[name].address}}}",
+            )
+    if pin_host_keys(workspace, {name: item.host_keys for name, item in machines.items() if item.host_keys}):
+        ssh.close_all(workspace.inventory.hosts)
+
+
+def is_down(workspace: Workspace) -> bool:
+    """Return whether the provider creates the nodes, and none is running. Return False if it cannot be asked.
+
+    Raises ClusterError if a cluster with the same name was created from another topology file.
+    """
+    try:
+        provider = open_provider(workspace)
+    except ClusterError:
+        return False
+    return workspace.topology.traits.creates_nodes and RUNNING not in provider.states().values()

@@ -1,0 +1,25 @@
+"""Load a provider's code. It is imported only when it is used, because its libraries may be slow or missing."""
+
+from pkgutil import resolve_name
+
+from cluster_cli.providers.interface import Check, Provider
+from cluster_cli.providers.traits import CONTAINERS, PROVIDERS, Traits
+from cluster_cli.render.workspace import Workspace
+from cluster_cli.topology.model import Topology
+
+
+def provider_class(traits: Traits) -> type[Provider]:
+    """Import and return the class that acts for a provider."""
+    implementation: type[Provider] = resolve_name(traits.implementation)
+    return implementation
+
+
+def open_provider(workspace: Workspace) -> Provider:
+    """Return the cluster's provider. Raises ClusterError if it cannot be used on this machine."""
+    return provider_class(workspace.topology.traits)(workspace)
+
+
+def provider_checks(topology: Topology | None, name: str | None) -> list[Check]:
+    """Check this machine for the provider `name`, otherwise for the topology's provider, otherwise for labs."""
+    name = name or (topology.provider if topology else None)
+    return provider_class(PROVIDERS[name] if name else CONTAINERS).checks(name)
