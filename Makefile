@@ -1,9 +1,8 @@
-# `make up` creates and verifies the lab, and `make test` runs all tests. Each installs what it needs.
-.PHONY: setup forecasts proofs up down lint unit molecule e2e test defects audit bench drill drill-roles docs
+# `make up` creates and verifies the lab, and `make test` tests the checkout. Each installs what it needs.
+.PHONY: setup forecasts proofs up down lint unit molecule e2e test test-all defects audit bench drill drill-roles docs
 .DEFAULT_GOAL := help
 
 CLUSTER ?= inventories/lab
-DRILLS ?= full_template parallel_stages up faults drills drills_mysql drills_replication drills_shipping disk_drills killed_drills machine_drills random_drills recovery existing_services existing_servers adopt logins drains node_kinds database_changes stopped_lab listed_machines first_release second_release shop php ansible_versions nginx configurations access coordination caches shares nfs_kerberos tls traffic logs firewall databases databases_mysql existing_databases release_upgrade delayed standby sites mixed_sites cache_sites share_sites backup backup_mysql backup_mysql_replication backup_replication backup_s3 monitoring alerts own_alerts repositories names playbooks
 BIN := .venv/bin
 export PATH := $(CURDIR)/$(BIN):$(PATH)
 unexport PYTHONDONTWRITEBYTECODE # otherwise each process compiles all of Ansible
@@ -11,13 +10,12 @@ unexport PYTHONDONTWRITEBYTECODE # otherwise each process compiles all of Ansibl
 help:
 	@echo "make up           create and verify the lab cluster"
 	@echo "make down         remove the lab cluster"
-	@echo "make test         run lint, unit tests, molecule and end-to-end tests"
+	@echo "make test         run lint, unit tests, the core labs, and the groups of tests whose files changed"
+	@echo "make test-all     run every group, for hours; it continues after an interruption. GROUP=NAME runs one"
 	@echo "make audit        run security auditors, and search for leaked secrets"
-	@echo "make bench        compare with a shell script, pyinfra and ansible-playbook"
-	@echo "make drill        run all faults of databases, backups, logs and alerts, for hours"
-	@echo "make drill-roles  test every role in its own lab, with all faults"
+	@echo "make bench        compare with other tools, and report outages and other times"
 	@echo "make defects      check whether the tests catch planted defects"
-	@echo "also: setup lint unit molecule e2e docs"
+	@echo "also: setup lint unit molecule e2e drill drill-roles docs"
 
 setup:
 	@scripts/setup
@@ -40,30 +38,30 @@ lint: setup
 unit: forecasts
 	@$(BIN)/pytest -q -n auto tests/unit tests/golden
 
-molecule: setup
-	@scripts/molecule
-
-e2e: proofs
-	@scripts/e2e
+molecule e2e: setup
+	@scripts/test $@
 
 test: setup
-	@$(BIN)/python scripts/long_slices scripts/test
+	@scripts/test $(BUDGET:%=--budget %)
+
+test-all: setup
+	@set -f; scripts/test $(or $(GROUP),--all)
 
 defects: proofs
 	@$(BIN)/python -m tests.defects $(GROUP)
 
-drill: proofs
-	@scripts/setup-audit
-	@CLUSTER_DRILL=1 $(BIN)/pytest -v -s $(DRILLS:%=tests/e2e/test_%.py)
+drill: setup
+	@scripts/test $(or $(DRILLS:%=drill/%),drill)
 
 drill-roles: setup
-	@CLUSTER_DRILL=1 scripts/molecule
+	@scripts/test drill-role
 
 audit: setup
 	@scripts/audit
 
 bench: setup
-	@scripts/bench
+	@set -f; $(if $(GROUP),,scripts/bench &&) $(BIN)/python -m tests.bench.figures $(GROUP)
 
 docs: setup
 	@$(BIN)/python -m cluster_cli.commands.reference
+	@$(BIN)/python -m tests.runner.table

@@ -56,7 +56,7 @@ def say(name: str, text: str) -> None:
 
 
 def conclude(name: str, log: Path, passed: bool, details: str) -> None:
-    """Print the verdict on a test, and add it to its log for scripts/failures."""
+    """Print the verdict on a test."""
     verdict = f"{'PASSED' if passed else 'FAILED'} {details}"
     with log.open("a") as file:
         file.write(f"\n{verdict}\n")

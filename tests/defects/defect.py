@@ -12,7 +12,7 @@ class Defect:
         file: The path of the file in the checkout.
         old: The text to replace. The file contains it exactly once.
         new: Its replacement.
-        group: The test's group in `make test`: `unit FILE`, `molecule SCENARIO` or `e2e GROUP`.
+        group: The name of the test's group, which a change of `file` must select, or `unit FILE`.
         test: The name of the test function. The test must work without the tests that normally run before it.
         alone: Whether the defect is planted alone, because it would hide other defects of its group.
     """

@@ -1,39 +1,45 @@
 """Run the tests that are named by defects, and read their outcomes."""
 
+import shlex
+import shutil
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from shlex import join
 from xml.etree import ElementTree
 
 from tests.defects.checkout import Checkout
-from tests.defects.groups import group_files
-from tests.paths import ROOT
+from tests.defects.defect import Defect
+from tests.runner.catalogue import named_groups
+from tests.runner.files import own_files
+from tests.runner.group import When
+from tests.runner.process import LOGS
 
-MOLECULE = ("molecule", "-c", ".config/molecule/config.yml")
+UNIT = "unit "
+
+
+def is_selected(defect: Defect) -> bool:
+    """Return whether `make test` runs the defect's group after the defect's file has changed."""
+    (group,) = named_groups([defect.group.partition(" ")[0]])
+    always = group.when in (When.CHECK, When.CORE)
+    return always or (group.when is When.CHANGED and defect.file in own_files(group))
+
+
+def files_with_tests(group: str) -> Sequence[str]:
+    return [group.removeprefix(UNIT)] if group.startswith(UNIT) else named_groups([group])[0].tests
 
 
 def run_tests(checkout: Checkout, group: str, tests: Sequence[str]) -> Mapping[str, set[str]]:
     """Run tests of a group, and return their outcomes by name: passed, failure, error, skipped."""
-    results = checkout.folder / "results.xml"
-    options = [f"--junitxml={results}", "-k", " or ".join(tests)]
-    kind, name = group.split(" ", 1)
-    if kind == "molecule":
-        run_scenario(checkout, name, options)
-    else:
-        files = [str(file.relative_to(ROOT)) for file in group_files(group)]
-        checkout.run(["pytest", "-v", "--tb=short", *options, *files], {})
+    results, logs = checkout.folder / "results.xml", LOGS / "defects" / tests[0]
+    options = {"PYTEST_ADDOPTS": shlex.join([f"--junitxml={results}", "-k", " or ".join(tests)])}
+    with_nodes = ["scripts/test", group.replace("molecule/", "converge/")]  # a scenario's faults are not needed
+    logs.mkdir(parents=True, exist_ok=True)
+    checkout.run(
+        ["pytest", *files_with_tests(group)] if group.startswith(UNIT) else with_nodes, options, logs / "log"
+    )
+    for log in (checkout.folder / LOGS.name).glob("*/*.log"):
+        shutil.copy(log, logs)
     return read_outcomes(results)
-
-
-def run_scenario(checkout: Checkout, name: str, options: Sequence[str]) -> None:
-    """Set up the nodes of a molecule scenario, run the tests, and remove the nodes."""
-    state = {"MOLECULE_EPHEMERAL_DIRECTORY": str(checkout.folder / ".molecule" / name)}
-    try:
-        if checkout.run([*MOLECULE, "converge", "-s", name], state) == 0:
-            checkout.run([*MOLECULE, "verify", "-s", name], state | {"PYTEST_ADDOPTS": join(options)})
-    finally:
-        checkout.run([*MOLECULE, "destroy", "-s", name], state)
 
 
 def read_outcomes(results: Path) -> Mapping[str, set[str]]:

@@ -11,7 +11,7 @@ WITH_NODES = (
         "AuthenticationMethods publickey\n{{ '# ' if 'PasswordAuthentication' in own else '' }}"
         "PasswordAuthentication no",
         "PasswordAuthentication yes",
-        "molecule default",
+        "molecule/default",
         "test_server_accepts_certificates_and_no_passwords",
     ),
     Defect(
@@ -19,7 +19,7 @@ WITH_NODES = (
         "roles/access/templates/sudoers.j2",
         "{{ __access_observe }}\n",
         "{{ __access_observe }}, {{ __access_operate }}\n",
-        "molecule default",
+        "molecule/default",
         "test_operators_have_the_permissions_of_their_role",
     ),
     Defect(
@@ -27,7 +27,7 @@ WITH_NODES = (
         "roles/firewall/templates/firewall.nft.j2",
         '\n        counter name "dropped" drop',
         '\n        counter name "dropped" accept',
-        "molecule default",
+        "molecule/default",
         "test_undeclared_ports_do_not_answer",
     ),
     Defect(
@@ -35,7 +35,7 @@ WITH_NODES = (
         "roles/replication/templates/mariadb/cluster.cnf.j2",
         "sync_binlog = 1",
         "sync_binlog = 0",
-        "molecule replication",
+        "molecule/replication",
         "test_acknowledged_writes_are_on_disk_and_on_a_replica",
     ),
     Defect(
@@ -43,7 +43,7 @@ WITH_NODES = (
         "roles/replication/templates/mariadb/cluster.cnf.j2",
         "require_secure_transport = ON",
         "require_secure_transport = OFF",
-        "molecule replication",
+        "molecule/replication",
         "test_connections_without_tls_are_refused",
     ),
     Defect(
@@ -51,7 +51,7 @@ WITH_NODES = (
         "roles/keepalived/templates/keepalived.conf.j2",
         "weight -254",
         "weight -1",
-        "e2e first",
+        "e2e/first",
         "test_the_virtual_ip_leaves_a_stopped_balancer",
     ),
     Defect(
@@ -59,7 +59,7 @@ WITH_NODES = (
         "roles/haproxy/templates/haproxy.cfg.j2",
         "size 2 nopurge",
         "size 1 nopurge",
-        "e2e databases",
+        "e2e/databases",
         "test_killing_the_writers_node_loses_nothing",
     ),
     Defect(
@@ -67,7 +67,7 @@ WITH_NODES = (
         f"{PLUGINS}/action/service_config.py",
         'if failed := messages.senders("failed"):\n                self._call(',
         'if failed := messages.senders("never"):\n                self._call(',
-        "e2e changes",
+        "e2e/changes",
         "test_a_failed_reload_stops_the_run_without_effect_on_clients",
     ),
     Defect(
@@ -75,7 +75,7 @@ WITH_NODES = (
         f"{PLUGINS}/modules/undo.py",
         'purge(module, installed, changes["configured"])',
         "purge(module, [], [])",
-        "e2e changes",
+        "e2e/changes",
         "test_down_restores_machines",
     ),
     Defect(
@@ -83,7 +83,7 @@ WITH_NODES = (
         "cluster_cli/operations/plan.py",
         'event.status == "changed":',
         'event.status == "changed" and not event.diff:',
-        "e2e first",
+        "e2e/first",
         "test_plan_names_every_change_by_hand_and_up_undoes_it",
         alone=True,  # with this defect, the test's manual changes would remain and disturb the other tests
     ),
@@ -92,7 +92,7 @@ WITH_NODES = (
         "cluster_cli/services/monitoring/alerts.py",
         "max by (instance) (up) == 0",
         "max by (instance) (up) < 0",
-        "e2e monitoring",
+        "e2e/monitoring",
         "test_every_alert_rule_passes_its_cases",
     ),
     Defect(
@@ -100,7 +100,7 @@ WITH_NODES = (
         "roles/logs/templates/sender.conf.j2",
         'action.resumeRetryCount="-1"',
         'action.resumeRetryCount="0"',
-        "e2e logs",
+        "e2e/small",
         "test_no_line_is_lost_while_receivers_and_senders_fail",
     ),
     Defect(
@@ -108,7 +108,7 @@ WITH_NODES = (
         "cluster_node/backup/restore.py",
         "goal=plan.goal",
         'goal=""',
-        "e2e backup",
+        "e2e/backup",
         "test_a_position_during_writes_is_restored_exactly",
     ),
     Defect(
@@ -116,7 +116,7 @@ WITH_NODES = (
         "cluster_cli/runs/runner.py",
         '"ANSIBLE_NO_TARGET_SYSLOG": "True"',
         '"ANSIBLE_NO_TARGET_SYSLOG": "False"',
-        "e2e canary",
+        "e2e/canary",
         "test_journals_of_nodes_contain_no_secrets",
     ),
 )

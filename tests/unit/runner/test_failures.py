@@ -1,12 +1,9 @@
 """`make test` ends with a list of the failed tests. These tests build that list from literal logs."""
 
-import runpy
-from collections.abc import Callable
-from pathlib import Path
-
 import pytest
 
-SCRIPTS = Path(__file__).parents[3] / "scripts"
+from tests.runner.failures import failures
+
 PYTEST = """tests/e2e/test_up.py::test_one PASSED
 =========================== short test summary info ============================
 SKIPPED [1] tests/e2e/test_up.py:3: no browser
@@ -20,25 +17,13 @@ FAILED tests/e2e/test_up.py::test_five - AssertionError: Done(code=5, out='', er
     why:   port 80 is closed
   ", seconds=3.0)
 ============== 3 failed, 1 passed, 1 skipped, 1 error in 3.10s ===============
-
-FAILED in 4 s
 """
 ANSIBLE = """TASK [Refuse an invalid size] ****
 fatal: [a]: FAILED! => {"changed": false, "msg": "an expected error"}
 TASK [Check that the node is as before] ****
 fatal: [b]: FAILED! => {"changed": false, "msg": "non-zero return code", "stderr": "", "stdout": "> x"}
 CRITICAL Ansible return code was 2
-
-FAILED in 9 s, 0 tests
 """
-
-
-@pytest.fixture
-def failures(monkeypatch: pytest.MonkeyPatch) -> Callable[[str, str], list[str]]:
-    """Return the function `failures` from scripts/failures."""
-    monkeypatch.syspath_prepend(SCRIPTS)  # for side_by_side
-    function: Callable[[str, str], list[str]] = runpy.run_path(str(SCRIPTS / "failures"))["failures"]
-    return function
 
 
 @pytest.mark.parametrize(
@@ -54,12 +39,8 @@ def failures(monkeypatch: pytest.MonkeyPatch) -> Callable[[str, str], list[str]]
             ],
         ),
         (ANSIBLE, ["up: Check that the node is as before (b): non-zero return code: > x"]),
-        ("x.py:1:2: F401\nFound 1 error\nFAILED\n", ["up: x.py:1:2: F401", "up: Found 1 error"]),
-        (PYTEST.replace("\nFAILED in", "\nPASSED in"), []),
-        ("interrupted\n", []),
+        ("x.py:1:2: F401\nFound 1 error\n", ["up: x.py:1:2: F401", "up: Found 1 error"]),
     ],
 )
-def test_each_failure_has_its_reason(
-    failures: Callable[[str, str], list[str]], log: str, expected: list[str]
-) -> None:
+def test_each_failure_has_its_reason(log, expected):
     assert failures("up", log) == expected

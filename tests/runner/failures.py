@@ -1,16 +1,11 @@
-#!/usr/bin/env python3
-"""List the failed tests of the last run, each with its reason, from the logs of scripts/test, e2e and molecule.
+"""List the failed tests in the logs of a run, each with its reason.
 
-CI shows only the end of its output, so scripts/test ends with this list. The list has at most 15 lines.
+CI shows only the end of its output, so a run ends with this list.
 """
 
 import re
-import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
-from side_by_side import ROOT, VERDICT
-
-LOGS = (".test-logs", ".e2e-logs", ".molecule-logs")
 MAX_LINES, MAX_TESTS, WIDTH = 15, 4, 400
 SUMMARY = re.compile(r"^=+ short test summary info =+$")
 TEST = re.compile(r"^(?:FAILED|ERROR) (?:\S*/)?(\S+?(?:\[.*?\])?)(?: - (.*))?$")  # a line of pytest's summary
@@ -61,27 +56,20 @@ def failed_task(log: str) -> Iterator[str]:
 
 
 def last_lines(log: str) -> Iterator[str]:
-    """Yield the last lines before the verdict, as a fallback for logs that show no failed test or task."""
-    yield from [line for line in log.splitlines()[:-1] if line.strip()][-3:] or ["no output"]
+    """Yield the last lines, as a fallback for logs that show no failed test or task."""
+    yield from [line for line in log.splitlines() if line.strip()][-3:] or ["no output"]
 
 
 def failures(name: str, log: str) -> list[str]:
-    """Return the lines that describe the failures in a log, or no lines if its tests passed."""
-    verdict = log.rstrip().rpartition("\n")[2]
-    if not VERDICT.match(verdict) or verdict.startswith("PASSED"):
-        return []
+    """Return the lines that describe the failures in a log."""
     found = next(filter(None, (list(read(log)) for read in (failed_tests, failed_task, last_lines))))
     more = [f"and {len(found) - MAX_TESTS} more"] if len(found) > MAX_TESTS else []
     return [f"{name}: {text}"[:WIDTH] for text in found[:MAX_TESTS] + more]
 
 
-def main() -> None:
-    logs = [path for folder in LOGS for path in sorted((ROOT / folder).glob("*.log"))]
-    lines = [line for path in logs for line in failures(path.stem, path.read_text(errors="replace"))]
+def all_failures(logs: Mapping[str, str]) -> list[str]:
+    """Return a short list of the failures in several logs, which are given by the name of their group."""
+    lines = [line for name, log in logs.items() for line in failures(name, log)]
     if len(lines) > MAX_LINES:
-        lines[MAX_LINES - 1 :] = [f"and {len(lines) - MAX_LINES + 1} more lines: scripts/failures"]
-    print(*lines, sep="\n", end="\n" if lines else "")
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+        lines[MAX_LINES - 1 :] = [f"and {len(lines) - MAX_LINES + 1} more lines"]
+    return lines

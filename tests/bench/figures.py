@@ -1,0 +1,51 @@
+"""Run the drills that measure something, and show each figure beside its aim.
+
+Usage: python -m tests.bench.figures [GROUP ...]
+"""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from statistics import median
+
+from tests.figures import FILE_VARIABLE
+from tests.paths import ROOT
+from tests.runner.catalogue import named_groups, read
+from tests.runner.files import with_support
+
+
+def measuring_groups() -> list[str]:
+    """Return the drills that report figures. Other groups take shortcuts, which would change the figures."""
+    drills = named_groups(["drill"])
+    return [group.name for group in drills if any("tests.figures" in read(f) for f in with_support(group.tests))]
+
+
+def table(lines: Iterable[str]) -> Iterator[str]:
+    """Yield a line for each figure. A figure that was measured several times shows its median and its maximum."""
+    values: defaultdict[tuple[str, str, float | None], list[float]] = defaultdict(list)
+    for figure in map(json.loads, lines):
+        values[figure["name"], figure["unit"], figure["aim"]].append(figure["value"])
+    for (name, unit, aim), found in values.items():
+        spread = f" (median of {len(found)}, at most {max(found):g})" if len(found) > 1 else ""
+        verdict = "" if aim is None else f"; aim {aim:g}{', MISSED' if max(found) > aim else ''}"
+        yield f"{name}: {median(found):g} {unit}{spread}{verdict}"
+
+
+def main(groups: list[str]) -> int:
+    signal.signal(signal.SIGINT, lambda *_: None)  # the runner removes its labs, and the figures so far are shown
+    with tempfile.NamedTemporaryFile("r", encoding="utf-8") as file:
+        env = os.environ | {FILE_VARIABLE: file.name, "JOBS": "1"}
+        code = subprocess.run(
+            ["scripts/test", *(groups or measuring_groups())], cwd=ROOT, env=env, check=False
+        ).returncode
+        print("\n=== figures", *table(file), sep="\n")
+    return code
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

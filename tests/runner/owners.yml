@@ -1,0 +1,79 @@
+---
+# The product's files that a group of tests owns. If one of them changes, `make test` runs the group.
+#
+# An entry with a slash is a pattern of paths, in which `*` also matches slashes. Any other entry is a name, and stands for
+# the role, playbook, node programs, plugins, service, control code, topology section and verification of that name.
+#
+# A group also owns its tests. An example of the conformance suite owns its services and their roles, and a molecule
+# scenario its roles. A drill owns what its short form owns. The core groups test the files that every run uses.
+conformance/web: [cluster_node/base/*, preparation, packages]
+conformance/database: [drill, cluster_cli/operations/drills/*, mariadb]
+conformance/mysql: [mysql]
+conformance/replication: [mariadb]
+molecule/keepalived: [virtual_ips]
+molecule/glusterfs: [nfs_ganesha, share_mounts]
+molecule/prometheus: [blackbox_exporter]
+molecule/group_replication: [mysql, doorbell]
+molecule/replication: [mariadb, doorbell]
+e2e/adopt: [cluster_cli/operations/adopt/*]
+e2e/adopt_requests: [cluster_cli/operations/adopt/*, load_balancer, haproxy, nginx]
+e2e/alerts: [monitoring, prometheus, alertmanager, node_exporter]
+e2e/ansible_versions: [cluster_cli/collections/*/plugin_utils/*, PLUGINS/strategy/*, PLUGINS/callback/*]
+e2e/backup: &backup [backup, backup_source, backup_files, cluster_cli/operations/backups/*]
+e2e/backup_mysql: *backup
+e2e/backup_mysql_replication: *backup
+e2e/backup_replication: *backup
+e2e/backup_s3: *backup
+e2e/cache_sites: [caches, redis, cluster_cli/control/sites/*]
+e2e/caches: [caches, redis, memcached]
+e2e/canary: [cluster_cli/security/*, cluster_cli/runs/runner.py, cluster_cli/runs/history/*, cluster_cli/runs/report/*]
+e2e/changes:
+  [service_config, undo, upgrade, cluster_cli/operations/rolling/*, cluster_cli/operations/upgrade/*,
+   cluster_cli/operations/down.py, cluster_cli/runs/*, cluster_cli/nodes/*, cluster_cli/providers/*]
+e2e/configurations: [load_balancer, haproxy, nginx]
+e2e/coordination: [coordination, etcd, zookeeper]
+e2e/database_changes: [database, cluster_cli/operations/rolling/*]
+e2e/databases: [database, galera, group_replication, replication, doorbell, haproxy]
+e2e/databases_mysql: [database, replication, mysql]
+e2e/delayed: [replication]
+e2e/disk_drills: &drills [drill, cluster_cli/operations/drills/*]
+e2e/drains: [keepalived, virtual_ips]
+e2e/drills: [drill, cluster_cli/operations/drills/*, cluster_cli/operations/bench/*]
+e2e/drills_mysql: *drills
+e2e/drills_replication: *drills
+e2e/drills_shipping: *drills
+e2e/existing_databases: &existing [cluster_cli/operations/existing/*, undo]
+e2e/existing_servers: *existing
+e2e/existing_services: *existing
+e2e/first: [keepalived, virtual_ips, haproxy, cluster_cli/operations/plan*, cluster_cli/operations/up.py, cluster_cli/runs/*]
+e2e/first_release: &takeover [managed_files, service_config, cluster_cli/runs/node_state/*, cluster_cli/security/*]
+e2e/full_template: [cluster_cli/templates/topologies/full.yml]
+e2e/killed_drills: *drills
+e2e/listed_machines: [cluster_cli/operations/machine_lists/*]
+e2e/logins: [ssh_trust, access, login_files]
+e2e/machine_drills: *drills
+e2e/mixed_sites: &sites [sites, distance]
+e2e/monitoring: [monitoring, prometheus, alertmanager, node_exporter, blackbox_exporter, grafana]
+e2e/names: [base, preparation]
+e2e/networks: [network, firewall]
+e2e/nfs_kerberos: [shares, nfs_ganesha]
+e2e/nginx: [nginx, web, keepalived]
+e2e/node_kinds: [cluster_cli/operations/rolling/*, cluster_cli/render/node_edits/*]
+e2e/own_alerts: [monitoring, alertmanager]
+e2e/parallel_stages: [cluster_cli/runs/schedule.py]
+e2e/php: [web]
+e2e/playbooks: [cluster_cli/*/playbook*.py]
+e2e/random_drills: *drills
+e2e/release_upgrade: [upgrade, cluster_cli/operations/upgrade/*]
+e2e/repositories: [cluster_cli/*/repositor*.py, roles/base/*/repositor*]
+e2e/second_release: *takeover
+e2e/share_sites: [shares, cluster_node/sites/shares/*]
+e2e/shares: [shares, glusterfs, nfs_ganesha, share_mounts]
+e2e/shop: [inventories/shop/*, applications, application_settings, web]
+e2e/sites: *sites
+e2e/small: [access, ssh_trust, audit, logs, firewall, cluster_cli/security/access/*, cluster_cli/operations/logs/*]
+e2e/standby: [standby, spare]
+e2e/stopped_lab: [cluster_cli/providers/*]
+e2e/tls: [certificates, cluster_cli/security/certificates/*, cluster_cli/operations/acme_certificates.py]
+e2e/traffic: [load_balancer, haproxy, nginx]
+e2e/wheel: [./pyproject.toml, cluster_cli/base/paths.py]

@@ -1,0 +1,75 @@
+"""Write the page of what is supported and tested, from the record of passes."""
+
+from collections.abc import Iterator, Mapping
+
+from cluster_cli.services import SERVICES
+from tests.conformance.examples import examples
+from tests.paths import ROOT
+from tests.runner.catalogue import all_groups
+from tests.runner.group import When
+from tests.runner.record import Pass, read_record
+
+PAGE = ROOT / "docs/reference/supported.md"
+INTRODUCTION = """# What is supported and tested
+
+The test runner writes this page from its record, `tests/runner/passed.json`. A cell shows the date and the commit
+of the last pass. "Flaky" means that the group passed only at the second try. "No record" means that the runner has
+not seen it pass.
+
+Nodes are systemd containers unless a row says otherwise. A killed container keeps its page cache, so these tests
+do not show a missing fsync.
+
+## Services
+
+The conformance suite sets up each service and repeats the run. Where that applies, it also kills a node under a
+client, replaces a node, restores a backup, and removes the service.
+
+| Service | Roles | Example | Last pass |
+|---|---|---|---|
+"""
+OTHERS = """
+## Other groups of tests
+
+A drill is the same group with all its faults, and without the shortcuts that make a lab quick.
+
+| Group | What it shows | Short form | Drill |
+|---|---|---|---|
+"""
+DRILL_OF = {"e2e": "drill", "molecule": "drill-role"}
+
+
+def cell(entry: Pass | None) -> str:
+    if entry is None:
+        return "no record"
+    notes = ", **flaky**" * entry.flaky + f"; **failed** on `{entry.failed_on}`" * bool(entry.failed_on)
+    return f"{entry.date}, `{entry.commit}`{notes}"
+
+
+def service_rows(record: Mapping[str, Pass]) -> Iterator[str]:
+    found = examples().values()
+    for service in SERVICES:
+        for example in (example for example in found if service in example.services):
+            roles = ", ".join(role for role in service.roles if role in example.roles)
+            link = f"[{example.name}](../../{example.path.relative_to(ROOT)})"
+            yield f"| `{service.name}` | {roles} | {link} | {cell(record.get(f'conformance/{example.name}'))} |\n"
+
+
+def other_rows(record: Mapping[str, Pass]) -> Iterator[str]:
+    listed = {group.name: group for group in all_groups() if group.when is not When.NAMED}
+    for kind, drill_kind in DRILL_OF.items():
+        for drill in (group for group in listed.values() if group.kind == drill_kind):
+            short = drill.name.replace(drill_kind, kind, 1)
+            name, short_cell = (short, cell(record.get(short))) if short in listed else (drill.name, "")
+            yield f"| `{name}` | {drill.about} | {short_cell} | {cell(record.get(drill.name))} |\n"
+
+
+def page(record: Mapping[str, Pass]) -> str:
+    return "".join([INTRODUCTION, *service_rows(record), OTHERS, *other_rows(record)])
+
+
+def write_table() -> None:
+    PAGE.write_text(page(read_record()))
+
+
+if __name__ == "__main__":
+    write_table()
