@@ -8,6 +8,7 @@ import argparse
 import json
 import math
 import os
+import signal
 import sys
 import time
 from collections.abc import Mapping, Sequence
@@ -56,6 +57,7 @@ def note_in_round(session: Session, outcome: Outcome) -> None:
 
 
 def show_groups() -> None:
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # end quietly if the reader does
     record = read_record()
     for group in all_groups():
         if group.when not in (When.CHECK, When.NAMED):
