@@ -159,3 +159,18 @@ class RestartableUnit:
 
     unit: str
     check: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class SystemAccount:
+    """The Unix account of a server. No operator may have its name, or they would own the server's data and keys.
+
+    Do not add the account of a server that earlier releases set up, because valid topologies would become invalid.
+    The role `access` refuses each name that a system account has on a node.
+
+    Attributes:
+        section: The section of the topology that sets up the server.
+    """
+
+    name: str
+    section: str

@@ -23,6 +23,20 @@ def no_backlog(_document: Document) -> int:
     return 0
 
 
+@dataclass(frozen=True)
+class DataFormat:
+    """Software whose version in one release of the operating system cannot get data from the next release's.
+
+    Attributes:
+        from_primary: Whether nodes copy their data only from the primary. Otherwise any node can be the source.
+        caution: A sentence about what the user must avoid while the nodes have different releases.
+    """
+
+    software: str
+    from_primary: bool = False
+    caution: str = ""
+
+
 @dataclass(frozen=True, eq=False)
 class Members:
     """A group of nodes that do the same work, so that the service continues if one of them is down.
@@ -40,6 +54,7 @@ class Members:
             short for that. If this is false and the window is too short, a quarter of the nodes update together.
             In a group of more than 16 nodes, this attribute is treated as false.
         has_replicas: Whether each node has a full copy of the data.
+        data_format: Set if a node cannot go back to its old release after `cluster upgrade`.
         backlog: Returns how many items, such as files, have not yet been replicated to all nodes.
         copying_units: The units that load or receive the data before a node is healthy. A wait for the node
             continues while they move data.
@@ -66,6 +81,7 @@ class Members:
     is_healthy: Callable[[Document, str], bool] = is_node_healthy
     one_at_a_time: bool = True
     has_replicas: bool = False
+    data_format: DataFormat | None = None
     backlog: Callable[[Document], int] = no_backlog
     copying_units: tuple[str, ...] = ()
     state: tuple[str, ...] = ()

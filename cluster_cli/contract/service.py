@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from cluster_cli.contract.alerts import Alert, RecordingRule
@@ -15,6 +15,7 @@ from cluster_cli.contract.declarations import (
     Listener,
     RestartableUnit,
     SecretDeclaration,
+    SystemAccount,
     Target,
 )
 from cluster_cli.contract.drills import DrillTarget
@@ -96,6 +97,15 @@ class Service:
         drills: Returns the targets into which `cluster drill` can inject faults.
         status: The service's parts of the output of `cluster status`.
         precheck: Checks the nodes before a run changes them.
+        needs: The names of the services that must be set up first, if the topology has them. They come earlier in
+            `SERVICES`, and never run in parallel with this service.
+        accounts: Returns the system accounts of the servers that a topology asks for.
+        data_folders: The directories that `cluster down` keeps and names, as {shell pattern: "the ..."}. Every
+            node is searched for all of them, so also list those that earlier releases used.
+        data_advice: How to move the data of a server that was in use before `cluster` came. A key is the
+            beginning of the name of a unit, program or package. The longest key that matches applies.
+        masked_units: The units of the service's packages that any role may mask. `cluster down` unmasks them.
+        waits_for_peers: The systemd services, without suffix, whose start at boot waits for other nodes.
         stop_if_removed: The systemd units to stop on a node that no longer has the service.
         may_fail: Whether a run continues after this service's stage failed.
         starts_jointly: Whether the nodes decide jointly which of them starts first. If so, the stage can fail when
@@ -126,6 +136,12 @@ class Service:
     drills: Callable[[Topology], Iterable[DrillTarget]] = no_items
     status: tuple[Status[Any], ...] = ()
     precheck: Precheck | None = None
+    needs: tuple[str, ...] = ()
+    accounts: Callable[[Topology], Iterable[SystemAccount]] = no_items
+    data_folders: Mapping[str, str] = field(default_factory=dict)
+    data_advice: Mapping[str, str] = field(default_factory=dict)
+    masked_units: tuple[str, ...] = ()
+    waits_for_peers: tuple[str, ...] = ()
     stop_if_removed: tuple[str, ...] = ()
     may_fail: bool = False
     starts_jointly: bool = False

@@ -22,6 +22,7 @@ class Stage:
         may_fail: Whether the run continues after a failure in this stage. Even then, the run counts as failed.
         together: Whether the stage's nodes decide jointly which of them starts first.
         independent: Whether the stage can run in parallel with other independent stages, on different nodes.
+        needs: The names of the stages that must have finished before this stage starts.
         file: The playbook's path if the stage runs one of the user's playbooks, and None otherwise.
         alias: The name of the user's playbook in the topology. `--only` accepts it besides the stage's name.
     """
@@ -32,6 +33,7 @@ class Stage:
     may_fail: bool = False
     together: bool = False
     independent: bool = False
+    needs: tuple[str, ...] = ()
     file: Path | None = None
     alias: str = ""
 
@@ -43,7 +45,13 @@ class Stage:
 
 STAGES = tuple(
     Stage(
-        service.name, service.title, service.roles, service.may_fail, service.starts_jointly, service.independent
+        service.name,
+        service.title,
+        service.roles,
+        service.may_fail,
+        service.starts_jointly,
+        service.independent,
+        service.needs,
     )
     for service in SERVICES
 )

@@ -50,11 +50,15 @@ def parallel_batches(stages: Sequence[Stage], inventory: Inventory) -> Iterator[
 
 
 def split_by_nodes(stages: Sequence[Stage], inventory: Inventory) -> Batch:
-    """Divide the stages among as many processes as possible, so that no two processes change the same node."""
+    """Divide the stages among as many processes as possible, so that no two processes change the same node.
+
+    A stage also shares its process with the stages that it needs.
+    """
     nodes = {stage: {host.name for role in stage.roles for host in inventory.group(role)} for stage in stages}
     batch: Batch = []
     for stage in stages:
-        overlapping = [process for process in batch if any(nodes[stage] & nodes[other] for other in process)]
+        related = {other for other in stages if nodes[stage] & nodes[other] or other.name in stage.needs}
+        overlapping = [process for process in batch if related.intersection(process)]
         earlier = sorted((other for process in overlapping for other in process), key=stages.index)
         batch = [*(process for process in batch if process not in overlapping), [*earlier, stage]]
     return batch

@@ -6,7 +6,7 @@ from typing import Any
 
 from cluster_cli.base.addresses import is_address
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.contract.declarations import RestartableUnit
+from cluster_cli.contract.declarations import RestartableUnit, SystemAccount
 from cluster_cli.contract.document import Document, VirtualIpRow
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
@@ -184,6 +184,12 @@ def problems(_: Topology, document: Document) -> Iterator[str | StatusProblem]:
             yield f"virtual IP {address} is held by {' and '.join(row['holders'])} at once (split brain)"
 
 
+def accounts(topology: Topology) -> Iterator[SystemAccount]:
+    """Yield the account that runs keepalived's checks, if there are virtual IPs."""
+    if any(balancer.virtual_ips for balancer in topology.load_balancers.values()):
+        yield SystemAccount("keepalived_script", "load_balancers")
+
+
 KEEPALIVED = Service(
     name="keepalived",
     title="Set up virtual IPs",
@@ -200,4 +206,6 @@ KEEPALIVED = Service(
             shows_split_brain=lambda rows: any(len(row["holders"]) > 1 for row in rows.values()),
         ),
     ),
+    needs=("load_balancer",),
+    accounts=accounts,
 )

@@ -1,4 +1,4 @@
-"""Handle members without data, such as new machines, when etcd or ZooKeeper is restored."""
+"""Handle members without data, such as new machines, when a service that needs a majority is restored."""
 
 import shlex
 from collections.abc import Sequence

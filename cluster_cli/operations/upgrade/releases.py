@@ -9,7 +9,6 @@ from dataclasses import dataclass
 from cluster_cli.contract.document import Document
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.services.backup.status import STATUS as BACKUPS
-from cluster_cli.services.caches.status import STATUS as CACHES
 from cluster_cli.topology.model import Topology
 
 RELEASE_NAMES = {"bookworm": "Debian 12", "trixie": "Debian 13", "sid": "Debian unstable"}
@@ -46,7 +45,7 @@ def describe_data_at_risk(topology: Topology, document: Document, node: str) -> 
 
 
 @dataclass(frozen=True)
-class DataFormat:
+class OneWayService:
     """A service whose software of the old release cannot get data from the software of the new release.
 
     Attributes:
@@ -57,33 +56,25 @@ class DataFormat:
     title: str
     software: str
     nodes: Sequence[str]
-    primary: str | None = None
+    primary: str | None
+    caution: str
 
 
 @dataclass(frozen=True)
 class PointOfNoReturn:
     """The nodes of a service that cannot get their old release again, in the order of their upgrade."""
 
-    service: DataFormat
+    service: OneWayService
     nodes: Sequence[str]
     is_last: bool  # whether the first of them is the service's last node with the old release
 
 
-def data_formats(topology: Topology, document: Document) -> Iterator[DataFormat]:
-    """Yield the services that cannot go back.
-
-    Redis 7.0 cannot read the snapshots of Redis 8. etcd raises the version of a cluster when its last member is
-    upgraded, and older members then refuse to start.
-    """
-    for name, database in topology.databases.items():
-        if database.engine == "mariadb":
-            yield DataFormat(f"database {name}", "MariaDB", database.nodes)
-    for name, cache in topology.caches.items():
-        if cache.engine == "redis":
-            yield DataFormat(f"cache {name}", "Redis", cache.nodes, CACHES.of(document)[name]["primary"])
-    for name, service in topology.coordination.items():
-        if service.engine == "etcd":
-            yield DataFormat(f"coordination service {name}", "etcd", service.nodes)
+def one_way_services(topology: Topology, document: Document) -> Iterator[OneWayService]:
+    """Yield the services that cannot go back."""
+    for group in cluster_of(topology).members():
+        if data_format := group.data_format:
+            primary = group.primary(document) if data_format.from_primary else None
+            yield OneWayService(group.title, data_format.software, group.nodes, primary, data_format.caution)
 
 
 def points_of_no_return(
@@ -95,7 +86,7 @@ def points_of_no_return(
         order: The nodes to upgrade, in their order.
         old_nodes: All nodes that have the old release.
     """
-    for service in data_formats(topology, document):
+    for service in one_way_services(topology, document):
         changing = [node for node in order if node in service.nodes]
         old = {*service.nodes} & {*old_nodes}
         sources = {service.primary} if service.primary else {*service.nodes}
@@ -120,15 +111,14 @@ def describe_point_of_no_return(topology: Topology, points: Sequence[PointOfNoRe
         for point in points
     ]
     backup = " Make a backup first with `cluster backup run`." if topology.backup else ""
-    has_database = any(point.service.software == "MariaDB" for point in points)
-    schemas = " Do not change schemas or database users until the upgrade is complete." if has_database else ""
-    text = f"the upgrade of {', and of '.join(texts)}, which cannot read newer data.{backup}{schemas}"
+    cautions = "".join(dict.fromkeys(f" {point.service.caution}" for point in points if point.service.caution))
+    text = f"the upgrade of {', and of '.join(texts)}, which cannot read newer data.{backup}{cautions}"
     return text.removesuffix(".")
 
 
 def downgrade_obstacle(topology: Topology, document: Document, node: str, newer_nodes: Collection[str]) -> str:
     """Return why a node could not get its data if it had an older release than `newer_nodes`; else ""."""
-    for service in data_formats(topology, document):
+    for service in one_way_services(topology, document):
         sources = ({service.primary} - {node, None}) or {*service.nodes} - {node}
         if node in service.nodes and sources and sources <= {*newer_nodes}:
             return f"the old {service.software} cannot read the data of {service.title} on the other nodes"

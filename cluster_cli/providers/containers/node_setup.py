@@ -15,19 +15,20 @@ from cluster_cli.nodes.lock.errors import lock_taken_error
 from cluster_cli.nodes.lock.program import taken_reply
 from cluster_cli.providers.containers.command import error_text
 from cluster_cli.providers.containers.engine import Engine
+from cluster_cli.services import SERVICES
 
 BOOT_SECONDS = 90
 SSH_SECONDS = 20
 
 # Waits for the boot. $3: the time limit in seconds.
-# While a database server or etcd is waiting for its peers, the boot does not finish. If only such servers are
+# While a server is waiting for its peers, the boot does not finish. If only such servers are
 # still starting, the script stops waiting, because `up` needs access to the node in order to recover them.
 WAIT_SCRIPT = r"""set -eu
 read -r uptime _ </proc/uptime
 end=$((${uptime%.*} + $3))
 only_waits_for_peers() {
   systemctl list-jobs --no-legend | awk '$4 != "running" { next }
-    $2 ~ /^(mariadb|mysql|etcd)\.service$/ { waits = 1; next } { other = 1 } END { exit !waits || other }'
+    $2 ~ /^(PEER_UNITS)\.service$/ { waits = 1; next } { other = 1 } END { exit !waits || other }'
 }
 while :; do
   state=$(timeout 1 systemctl is-system-running --wait 2>/dev/null || true)
@@ -40,7 +41,7 @@ while :; do
   fi
   sleep 0.1
 done
-"""
+""".replace("PEER_UNITS", "|".join(unit for service in SERVICES for unit in service.waits_for_peers))
 
 # Gives the node its own /etc/hosts and /etc/hostname. $1: the node's name, $2: its address.
 # At every start, the engine mounts its own /etc/hosts and /etc/hostname over the node's files. The script unmounts

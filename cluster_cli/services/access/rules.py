@@ -3,12 +3,13 @@
 import re
 from collections.abc import Iterator
 
+from cluster_cli.contract.service import Cluster
 from cluster_cli.topology.base import DEFAULT_USER
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
 # The accounts that a Debian machine can have whatever the topology says. A new name here would make existing
-# topologies invalid; see `service_accounts`.
+# topologies invalid; see `Service.accounts`.
 # fmt: off
 SYSTEM_ACCOUNTS = {
     "root", "daemon", "bin", "sys", "sync", "games", "man", "lp", "mail", "news", "uucp", "proxy",
@@ -19,33 +20,11 @@ SYSTEM_ACCOUNTS = {
 CERTIFICATE_ID = re.compile(r"[ -~]{1,200}")
 
 
-def service_accounts(topology: Topology) -> dict[str, str]:
-    """Return the accounts of the servers that this topology asks for, each with the section that does so.
-
-    An operator with such an account would own the server's data and keys. Without the server, the name is free.
-    `grafana` and `zookeeper` are not listed, because topologies with such an operator and server are valid. The
-    role `access` refuses each name that a system account has on a node.
-    """
-    caches = {cache.engine for cache in topology.caches.values()}
-    balancers = topology.load_balancers.values()
-    accounts = (
-        ("haproxy", "load_balancers", any(balancer.engine == "haproxy" for balancer in balancers)),
-        ("keepalived_script", "load_balancers", any(balancer.virtual_ips for balancer in balancers)),
-        ("mysql", "databases" if topology.databases else "backup", topology.databases or topology.backup),
-        ("redis", "caches", "redis" in caches),
-        ("valkey", "caches", "valkey" in caches),
-        ("memcache", "caches", "memcached" in caches),
-        ("etcd", "coordination", any(service.engine == "etcd" for service in topology.coordination.values())),
-        ("gluster", "shares", topology.shares),
-        ("prometheus", "monitoring", topology.monitoring),
-    )
-    return {account: section for account, section, is_used in accounts if is_used}
-
-
-def check_operator_names(topology: Topology) -> Iterator[Problem]:
+def check_operator_names(cluster: Cluster) -> Iterator[Problem]:
     """Report operators that have the same name as a system account, a server's account or the SSH user."""
+    topology = cluster.topology
     ssh_users = {node.ssh.user or topology.ssh.user or DEFAULT_USER for node in topology.nodes.values()}
-    sections = service_accounts(topology)
+    sections = {item.name: item.section for service in cluster.services for item in service.accounts(topology)}
     for name in topology.access.operators:
         if name in ssh_users:
             message = f'"{name}" is the account that `cluster` itself uses (ssh.user)'
@@ -96,4 +75,4 @@ def check_revoked_entries(topology: Topology) -> Iterator[Problem]:
         )
 
 
-RULES = (check_operator_names, check_unique_keys, check_revoked_entries)
+RULES = (check_unique_keys, check_revoked_entries)

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.services.access.rules import RULES
+from cluster_cli.services.access.rules import RULES, check_operator_names
 from cluster_cli.services.access.variables import access_vars
 
 
@@ -13,4 +13,12 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         yield Role("access", variables)
 
 
-ACCESS = Service(name="access", title="Set up operator accounts", roles=("access",), on_node=on_node, rules=RULES)
+ACCESS = Service(
+    name="access",
+    title="Set up operator accounts",
+    roles=("access",),
+    on_node=on_node,
+    rules=RULES,
+    cluster_rules=(check_operator_names,),
+    data_folders={"/var/log/sudo-io": "the recordings of sudo sessions"},
+)

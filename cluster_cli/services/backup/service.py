@@ -77,4 +77,9 @@ BACKUP = Service(
     dashboards="cluster_cli.services.backup.dashboards",
     drills=drills,
     status=(STATUS, own_files.STATUS),
+    needs=("coordination", "database", "caches"),
+    data_folders={
+        "/srv/cluster-backup": "the backups",
+        "/var/lib/cluster-backup": "the restored copies and the records of backups",
+    },
 )

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from cluster_cli.contract.document import Document
-from cluster_cli.contract.members import Members, majority
+from cluster_cli.contract.members import DataFormat, Members, majority
 from cluster_cli.services.caches import memcached
 from cluster_cli.services.caches.problems import PRIMARY, REPLICA
 from cluster_cli.services.caches.status import STATUS
@@ -35,6 +35,8 @@ def redis_members(topology: Topology) -> Iterator[Members]:
             needed,
             is_healthy=partial(holds_data, name),
             has_replicas=True,
+            # Redis 7.0 cannot read the snapshots of Redis 8.
+            data_format=DataFormat("Redis", from_primary=True) if cache.engine == "redis" else None,
             copying_units=("cluster-cache",),
             state=("caches", name),
             impact={node: warning.format(node) for node in cache.nodes if len(cache.nodes) <= needed},

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.declarations import Certificate, Listener
+from cluster_cli.contract.declarations import Certificate, Listener, SystemAccount
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.caches import memcached
 from cluster_cli.services.caches.alerts import alerts
@@ -15,7 +15,7 @@ from cluster_cli.services.caches.precheck import PRECHECK
 from cluster_cli.services.caches.rules import RULES
 from cluster_cli.services.caches.secrets import SECRETS
 from cluster_cli.services.caches.sites import check_sites_can_work_alone
-from cluster_cli.services.caches.snapshots import check_cache_backups, snapshots
+from cluster_cli.services.caches.snapshots import STATE_FOLDER, check_cache_backups, snapshots
 from cluster_cli.services.caches.status import STATUS
 from cluster_cli.services.caches.variables import METRICS_FILE, caches_by_node, redis_caches, redis_vars
 from cluster_cli.topology.load_balancers import LoadBalancer
@@ -25,6 +25,13 @@ from cluster_cli.topology.names import client_names
 SERVER_UNIT, SENTINEL_UNIT, METRICS_UNIT = "cluster-cache", "cluster-sentinel", "cluster-cache-metrics"
 REPLICA_GUARD_UNIT, SITE_GUARD_UNIT = "cluster-cache-replica", "cluster-cache-site"
 PACKAGED_UNITS = ("redis-server", "redis-sentinel", "valkey-server", "valkey-sentinel")
+DATA_ADVICE = {
+    "redis-sentinel": "Its clients must ask the cluster's Sentinels instead",
+    "valkey-sentinel": "Its clients must ask the cluster's Sentinels instead",
+    "redis": "To move its keys, save them first with `redis-cli --rdb FILE`, and copy them to the new cache",
+    "valkey": "To move its keys, save them first with `valkey-cli --rdb FILE`, and copy them to the new cache",
+    "memcached": "Its items are only in memory, and cannot be moved",
+}
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -83,6 +90,12 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     yield from memcached.listeners(topology)
 
 
+def accounts(topology: Topology) -> Iterator[SystemAccount]:
+    """Yield the account of each cache's server."""
+    for cache in topology.caches.values():
+        yield SystemAccount("memcache" if cache.engine == "memcached" else cache.engine, "caches")
+
+
 CACHES = Service(
     name="caches",
     title="Run caches",
@@ -112,4 +125,9 @@ CACHES = Service(
     ),
     starts_jointly=True,
     independent=True,
+    needs=("certificates",),
+    accounts=accounts,
+    data_folders={STATE_FOLDER: "the keys of the cache"},
+    data_advice=DATA_ADVICE,
+    masked_units=("redis-server.service", "valkey-server.service"),
 )

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from cluster_cli.contract.document import Document
-from cluster_cli.contract.members import Members, fixed_size_hint, majority
+from cluster_cli.contract.members import DataFormat, Members, fixed_size_hint, majority
 from cluster_cli.services.coordination.engines import ENGINES
 from cluster_cli.services.coordination.status import STATUS, VOTING_STATES
 from cluster_cli.topology.model import Topology
@@ -20,6 +20,9 @@ def members(topology: Topology) -> Iterator[Members]:
             needed=majority(service.nodes),
             is_healthy=partial(is_voting, name),
             has_replicas=True,
+            # When its last member is upgraded, etcd raises the version of the cluster. Older members then refuse
+            # to start.
+            data_format=DataFormat("etcd") if service.engine == "etcd" else None,
             copying_units=(ENGINES[service.engine].unit,),
             removal_hint=fixed_size_hint(f"coordination.{name}.nodes"),
         )

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from itertools import product
 
 from cluster_cli.base.keys import password
-from cluster_cli.contract.declarations import Certificate, Listener, SecretDeclaration, Target
+from cluster_cli.contract.declarations import Certificate, Listener, SecretDeclaration, SystemAccount, Target
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.coordination.alerts import alerts
 from cluster_cli.services.coordination.drills import drills
@@ -22,6 +22,11 @@ from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.sources import all_node_sources, node_sources
+
+DATA_ADVICE = {
+    "etcd": "To move its keys, save them first with `etcdctl snapshot save FILE`, and copy them to the new etcd",
+    "zookeeper": "To move its znodes, save its `dataDir` first, and copy the znodes with a client",
+}
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -108,6 +113,12 @@ def password_names(topology: Topology) -> Iterator[str]:
         yield from (password_name(name, account) for account in (ROOT_ACCOUNT, *service.accounts))
 
 
+def accounts(topology: Topology) -> Iterator[SystemAccount]:
+    """Yield the account of etcd. An operator may be named `zookeeper`, because earlier releases allowed it."""
+    if any(service.engine == "etcd" for service in topology.coordination.values()):
+        yield SystemAccount("etcd", "coordination")
+
+
 COORDINATION = Service(
     name="coordination",
     title="Run coordination services",
@@ -142,4 +153,13 @@ COORDINATION = Service(
     ),
     starts_jointly=True,
     independent=True,
+    needs=("certificates",),
+    accounts=accounts,
+    data_folders={
+        "/var/lib/cluster-etcd": "the keys of etcd",
+        "/var/lib/cluster-zookeeper": "the keys of ZooKeeper",
+    },
+    data_advice=DATA_ADVICE,
+    masked_units=tuple(engine.packaged_unit for engine in ENGINES.values() if engine.packaged_unit),
+    waits_for_peers=("etcd",),
 )

@@ -4,10 +4,14 @@ from collections.abc import Iterator
 from functools import partial
 
 from cluster_cli.contract.document import Document
-from cluster_cli.contract.members import Members, fixed_size_hint, is_node_healthy, majority
+from cluster_cli.contract.members import DataFormat, Members, fixed_size_hint, is_node_healthy, majority
 from cluster_cli.services.database.status import STATUS
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
+
+MARIADB_FORMAT = DataFormat(
+    "MariaDB", caution="Do not change schemas or database users until the upgrade is complete."
+)
 
 
 def members(topology: Topology) -> Iterator[Members]:
@@ -19,6 +23,7 @@ def members(topology: Topology) -> Iterator[Members]:
             database.nodes,
             is_healthy=partial(holds_data, name),
             has_replicas=True,
+            data_format=MARIADB_FORMAT if database.engine == "mariadb" else None,
             # A replica need not catch up to be healthy. One that has stopped with an error still receives data.
             copying_units=() if database.mode == "replication" else (database.engine,),
             state=("databases", name),

@@ -2,11 +2,12 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.contract.declarations import SystemAccount
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.database.alerts import alerts
 from cluster_cli.services.database.certificates import certificates
 from cluster_cli.services.database.clients import client_settings
-from cluster_cli.services.database.drills import drills
+from cluster_cli.services.database.drills import DATA_FOLDER, drills
 from cluster_cli.services.database.frontends import frontends
 from cluster_cli.services.database.galera import galera_vars, garbd_vars
 from cluster_cli.services.database.group_replication import group_replication_vars
@@ -67,6 +68,12 @@ def log_files(topology: Topology, node: str) -> Iterator[tuple[str, str]]:
         yield "mysql", "/var/log/mysql/error.log"
 
 
+def accounts(topology: Topology) -> Iterator[SystemAccount]:
+    """Yield the account of the database servers. Backup nodes have it too, for restore tests."""
+    if topology.databases or topology.backup:
+        yield SystemAccount("mysql", "databases" if topology.databases else "backup")
+
+
 DATABASE = Service(
     name="database",
     title="Set up databases",
@@ -86,4 +93,13 @@ DATABASE = Service(
     status=(STATUS,),
     starts_jointly=True,
     independent=True,
+    needs=("certificates",),
+    accounts=accounts,
+    data_folders={
+        DATA_FOLDER: "the databases",
+        f"{DATA_FOLDER}.before-*": "the earlier databases",
+        f"{DATA_FOLDER}-aside": "the earlier databases",
+    },
+    masked_units=("mariadb.service", "mariadb.socket", "mariadb-extra.socket", "mysql.service"),
+    waits_for_peers=("mariadb", "mysql"),
 )

@@ -60,4 +60,11 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         yield Role("standby", variables, packages, units, tuple(METRICS_FILE.format(name) for name in names))
 
 
-STANDBY = Service(name="standby", title="Set up standby copies of databases", roles=("standby",), on_node=on_node)
+STANDBY = Service(
+    name="standby",
+    title="Set up standby copies of databases",
+    roles=("standby",),
+    on_node=on_node,
+    needs=("database",),
+    data_folders={"/var/lib/cluster-standby": "the copies of databases"},
+)

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from cluster_cli.base.keys import password
-from cluster_cli.contract.declarations import RestartableUnit, SecretDeclaration, Target
+from cluster_cli.contract.declarations import RestartableUnit, SecretDeclaration, SystemAccount, Target
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.load_balancer import backend_rules, route_rules, rules, tls_rules
 from cluster_cli.services.load_balancer.alerts import alerts
@@ -54,6 +54,12 @@ def metrics(topology: Topology) -> Iterator[Target]:
             yield Target("haproxy", node, BALANCER_PORT, "haproxy", f"metrics of the balancer of {node}")
 
 
+def accounts(topology: Topology) -> Iterator[SystemAccount]:
+    """Yield the account of HAProxy, if a load balancer uses it."""
+    if any(balancer.engine == "haproxy" for balancer in topology.load_balancers.values()):
+        yield SystemAccount("haproxy", "load_balancers")
+
+
 LOAD_BALANCER = Service(
     name="load_balancer",
     title="Set up load balancers",
@@ -79,4 +85,5 @@ LOAD_BALANCER = Service(
     log_files=log_files,
     drills=drills,
     status=(STATUS,),
+    accounts=accounts,
 )

@@ -110,4 +110,5 @@ LOGS = Service(
     alerts=alerts,
     drills=drills,
     status=(STATUS,),
+    data_folders={LOG_DIRECTORY: "the logs of the cluster"},
 )

@@ -121,4 +121,7 @@ GRAFANA = Service(
         ),
     ),
     may_fail=True,
+    needs=("monitoring",),
+    data_folders={"/var/lib/grafana": "the dashboards and accounts of Grafana"},
+    data_advice={"grafana": "To move its dashboards, export them first, or copy /var/lib/grafana"},
 )

@@ -5,7 +5,7 @@ All nodes run exporters. The monitoring nodes also run Prometheus and Alertmanag
 
 from collections.abc import Iterator, Sequence
 
-from cluster_cli.contract.declarations import Target
+from cluster_cli.contract.declarations import SystemAccount, Target
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.status import QueryResults, Status
@@ -26,6 +26,11 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import DATABASE_SERVER_PORT
 
 EXPORTER = "prometheus-node-exporter"
+DATA_ADVICE = {
+    "prometheus-alertmanager": "To move its silences, save them first with `amtool silence query -o json`",
+    "prometheus-": "Another Prometheus that scrapes it needs the cluster's address and certificates",
+    "prometheus": "To keep its history, copy its data directory first, usually /var/lib/prometheus",
+}
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -94,4 +99,10 @@ MONITORING = Service(
     metrics=metrics,
     dashboards="cluster_cli.services.monitoring.dashboards",
     status=(ALERTS, LAST_RUNS),
+    accounts=lambda topology: [SystemAccount("prometheus", "monitoring")] if topology.monitoring else [],
+    data_folders={
+        "/var/lib/prometheus/metrics2": "the metrics",
+        "/var/lib/prometheus/alertmanager": "the silences of alerts",
+    },
+    data_advice=DATA_ADVICE,
 )

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.declarations import Certificate
+from cluster_cli.contract.declarations import Certificate, SystemAccount
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.shares.alerts import alerts
 from cluster_cli.services.shares.clients import client_settings
@@ -22,10 +22,16 @@ from cluster_cli.services.shares.variables import (
     share_mounts_vars,
 )
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.shares import BRICKS_DIRECTORY
 
 SERVER_UNIT, BRICK_METRICS_UNIT = "glusterd", "cluster-share-copies"
 ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT = "cluster-shares", "cluster-share-mounts"
 NFS_UNIT = "cluster-nfs"
+DATA_ADVICE = {
+    "gluster": "To move its files, copy them from a mounted volume first, and later to the new share",
+    "nfs": "To move its files, copy them from the exported directories to the new share",
+    "rpcbind": "NFS version 3 needs it, also for mounts",
+}
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -74,4 +80,8 @@ SHARES = Service(
     precheck=PRECHECK,
     stop_if_removed=(NFS_UNIT, ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT, SERVER_UNIT, BRICK_METRICS_UNIT),
     independent=True,
+    needs=("certificates",),
+    accounts=lambda topology: [SystemAccount("gluster", "shares")] if topology.shares else [],
+    data_folders={BRICKS_DIRECTORY: "the files of shares", "/var/lib/glusterd": "the definitions of shares"},
+    data_advice=DATA_ADVICE,
 )

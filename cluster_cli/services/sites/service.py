@@ -107,4 +107,6 @@ SITES = Service(
     status=(STATUS,),
     precheck=PRECHECK,
     stop_if_removed=(LEASE_GUARD, UNIT),
+    needs=("database",),
+    data_folders={"/var/lib/cluster-sites": "the state files and unreplicated writes of the site"},
 )

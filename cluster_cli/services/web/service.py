@@ -83,4 +83,5 @@ WEB = Service(
     log_files=log_files,
     drills=drills,
     stop_if_removed=(PHP_UNIT,),
+    data_folders={"/srv/www": "the files of web sites"},
 )

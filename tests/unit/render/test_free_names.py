@@ -73,7 +73,7 @@ def test_an_operator_may_have_the_name_of_a_role_or_of_an_unused_server() -> Non
 
 
 def test_no_further_account_is_reserved() -> None:
-    """A new server's account belongs in `service_accounts`, which affects only topologies with that server."""
+    """A new server's account belongs in `Service.accounts`, which affects only topologies with that server."""
     assert len(SYSTEM_ACCOUNTS) == 29
 
 

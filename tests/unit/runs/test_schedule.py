@@ -11,7 +11,9 @@ from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.stages import STAGES, Stage
 from cluster_cli.runs.schedule import has_core_per_node, schedule
 
-KNOWN = {stage.name: stage for stage in (*STAGES, Stage("app", "", ("app",), file=Path("app.yml")))}
+APP = Stage("app", "", ("app",), file=Path("app.yml"))
+QUEUE = Stage("queue", "", ("queue",), independent=True, needs=("database",))
+KNOWN = {stage.name: stage for stage in (*STAGES, APP, QUEUE)}
 
 
 def describe_schedule(nodes: dict[str, str], *, parallel: bool = True) -> list[str]:
@@ -42,6 +44,12 @@ def describe_schedule(nodes: dict[str, str], *, parallel: bool = True) -> list[s
 )
 def test_batches(nodes: dict[str, str], expected: list[str]) -> None:
     assert describe_schedule(nodes) == expected
+
+
+def test_a_stage_follows_the_stages_that_it_needs() -> None:
+    assert describe_schedule({"database": "a", "caches": "b", "queue": "c"}) == ["caches | database queue"]
+    for index, stage in enumerate(STAGES):
+        assert set(stage.needs) <= {earlier.name for earlier in STAGES[:index]}, stage.name
 
 
 def test_stages_share_one_process_unless_parallel_stages_are_allowed() -> None:
