@@ -1,12 +1,13 @@
 """Manage the etcd accounts of applications, and the roles of these accounts."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import chain
 from typing import Any
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.etcd.client import ROOT, SETTINGS, Client, EtcdError, encoded, end_of
-from cluster_node.etcd.membership import log_in
+from cluster_node.etcd.mixed_versions import log_in_as_root, oldest_member
 
 Account = Mapping[str, Any]  # has the keys name, password, prefixes and rights
 ROLE_PREFIX = "cluster-"  # marks the managed roles; the role "cluster-NAME" belongs to the account NAME
@@ -21,10 +22,14 @@ def update(mode: str = "") -> dict[str, Any]:
     removed. If `mode` is "--check", changes are only listed.
     """
     settings = read_json(SETTINGS)
-    cluster = log_in(settings)
+    cluster = oldest_member(settings, of_all=False)
+    repairs = [] if log_in_as_root(cluster) else [root_password_change(cluster, "changepw")]
     descriptions = []
-    for description, path, fields in plan_changes(cluster, settings["accounts"]):
+    for description, path, fields in chain(repairs, plan_changes(cluster, settings["accounts"])):
         if mode != "--check":
+            if "password" in fields:
+                cluster.node = oldest_member(settings, of_all=True).node
+                log_in_as_root(cluster)
             cluster.call(path, **fields)
             if path == "auth/enable" or cluster.token:
                 cluster.log_in()  # each change to an account invalidates all login tokens
@@ -64,10 +69,18 @@ def refuse_unmanaged(cluster: Client, account: Account, users: set[str], roles: 
         )
 
 
+def root_password_change(cluster: Client, verb: str) -> Change:
+    """Return the change that sets the password of root."""
+    return (
+        f"set the password of {ROOT}",
+        f"auth/user/{verb}",
+        {"name": ROOT, "password": cluster.settings["password"]},
+    )
+
+
 def root_changes(cluster: Client, users: set[str], roles: set[str]) -> Iterator[Change]:
     """Yield the changes that enable authentication. etcd first requires an account named `root`."""
-    fields = {"name": ROOT, "password": cluster.settings["password"]}
-    yield f"set the password of {ROOT}", f"auth/user/{'changepw' if ROOT in users else 'add'}", fields
+    yield root_password_change(cluster, "changepw" if ROOT in users else "add")
     if ROOT not in roles:
         yield f"create role {ROOT}", "auth/role/add", {"name": ROOT}
     yield f"grant all privileges to {ROOT}", "auth/user/grant", {"user": ROOT, "role": ROOT}

@@ -17,6 +17,7 @@ ROOT = "root"
 INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED = 3, 7, 16  # gRPC's documentation, "Status codes"
 AUTH_ERROR_CODES = (INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED)
 AUTH_DISABLED_MESSAGE = "authentication is not enabled"
+Version = tuple[int, ...]
 
 
 class EtcdError(RefusedError):
@@ -79,6 +80,7 @@ class Client:
 
     def log_in(self, account: str = ROOT, password: str = "") -> None:
         """Log in, unless authentication is not enabled yet. The default password is root's. Raises EtcdError."""
+        self.token = ""  # a token that has become invalid would make the login fail
         try:
             login = self.call("auth/authenticate", name=account, password=password or self.settings["password"])
         except EtcdError as error:
@@ -99,6 +101,18 @@ class Client:
             return error.code in AUTH_ERROR_CODES
         return True
 
+    def versions(self) -> tuple[Version, Version] | None:
+        """Return the version of the member and that of its cluster, or None if the member does not respond."""
+        connection = self.connection(TIMEOUT)
+        try:
+            connection.request("GET", "/version")
+            document = json.load(connection.getresponse())
+        except (OSError, ValueError, http.client.HTTPException):
+            return None
+        finally:
+            connection.close()
+        return parse_version(document["etcdserver"]), parse_version(document["etcdcluster"])
+
     def is_leader(self) -> bool:
         """Return whether the member is the leader."""
         status = self.call("maintenance/status")
@@ -112,6 +126,11 @@ class Client:
 def time_limit(size: int) -> float:
     """Return the seconds that etcd gets to read or rewrite a data file of `size` bytes, even on a slow disk."""
     return 600 + size / SLOW_BYTES_PER_SECOND
+
+
+def parse_version(text: str) -> Version:
+    """Return the major and minor number of a version. The result is empty for "not_decided"."""
+    return tuple(int(part) for part in text.split(".")[:2] if part.isdigit())
 
 
 def encoded(text: str) -> str:
