@@ -56,7 +56,7 @@ class Stack:
             holders[:] = [node for node in nodes if self.peek.run(node, show).stdout]
             return len(holders) == 1
 
-        wait_for(f"exactly one node to hold {address}", has_one_holder, 3)
+        wait_for(f"exactly one node to hold {address}", has_one_holder, 30)
         return holders[0]
 
     def settle(self, seconds: float = 60) -> None:

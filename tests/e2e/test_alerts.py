@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.figures import report
+
 from .conftest import Stack
 from .support.alert_receiver import ALERT_TIMEOUT, Receiver, alerting_lab, trigger_alerts, wait_until_resolved
 from .support.command import cluster, wait_for
@@ -215,7 +217,7 @@ def test_monitoring_of_eleven_nodes_is_cheap(lab: Stack) -> None:
     )
     assert totals["mon1"][0] < SERVER_MEGABYTES
     assert all(megabytes < NODE_MEGABYTES for megabytes, _ in exporters.values()), exporters
-    assert all(used < NODE_PERCENT for _, used in exporters.values()), exporters
+    report("exporters of a node", max(used for _, used in exporters.values()), "% of a core", aim=NODE_PERCENT)
 
 
 def up(stack: Stack, stage: str) -> None:

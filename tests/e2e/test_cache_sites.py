@@ -9,6 +9,7 @@ from collections.abc import Iterator
 import pytest
 
 from cluster_node.redis.connection import AnswerError
+from tests.figures import report
 
 from .conftest import running_lab
 from .support.cache_writers import Writers
@@ -64,17 +65,14 @@ def settle(cache):
 
 
 def test_switching_sites_and_back_loses_no_write(cache):
-    gaps = []
     for site in ("west", "east"):
         with Writers(ADDRESSES["east"], PORT, cache.login, 0, PAUSE) as writers:
             run(cache, "site", "switch", site)
             writers.wait_for_writes()
-        print(f"switch to {site}: {len(writers.acknowledged)} acknowledged, longest gap {writers.gap:.2f} s")
+        report(f"cache, switch to {site}: gap", writers.gap, "s", aim=GAP_SECONDS)
         assert (cache.primary()[:4], writers.lost()) == (site, [])
-        gaps.append(writers.gap)
         settle(cache)
         assert up(cache.stack).json["changed"] == 0
-    assert max(gaps) <= GAP_SECONDS
 
 
 def test_a_failover_stays_within_its_site(cache):

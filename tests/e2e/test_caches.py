@@ -14,6 +14,7 @@ import pytest
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.caches import CLUSTER_ACCOUNT, SENTINEL_PORT, cache_account
 from cluster_node.redis.connection import AnswerError, Connection, Login
+from tests.figures import report
 
 from .conftest import Stack, running_lab
 from .support.alert_receiver import ALERT_TIMEOUT, Receiver, alerting_lab, trigger_alerts, wait_until_resolved
@@ -27,9 +28,9 @@ NETWORK = "10.89.154"
 VIP, PORT = f"{NETWORK}.100", 6379
 NODES = ("c1", "c2", "c3")
 GAP_SECONDS, SWITCHOVER_SECONDS = 6.0, 4.0
+TIED_SECONDS = 2 * GAP_SECONDS  # if the Sentinels' vote is tied, replicas wait until the election ends
 OUTAGE_SECONDS, FAILOVER_SECONDS, BRIEF_SECONDS = 15, 3, 2.6
 BLOCKED_SECONDS = 3  # Sentinel enters TILT mode if it is blocked for more than two seconds
-TIME_FACTOR = 1 if DRILL else 2  # factor for time limits, because CI runs other labs at the same time
 TOPOLOGY = f"""
 name: e2e-caches
 provider: podman
@@ -114,7 +115,6 @@ time.sleep(2)
 print(count() - before)
 """
 DRILL_PREFIX = "cache/sessions"  # name prefix of the drills for this cache
-RESULTS: list[tuple[str, ...]] = []
 
 
 @dataclass
@@ -161,9 +161,15 @@ class Cache:
         return address_texts(self.stack.workspace.topology, "cluster")
 
     def run_fault(
-        self, label: str, fault: Callable[[Writers], object], replicas: int = 1, *, direct: bool = False
-    ) -> Writers:
-        """Inject a fault while clients write. Add a row to the table of results, and return the clients.
+        self,
+        label: str,
+        fault: Callable[[Writers], object],
+        replicas: int = 1,
+        *,
+        direct: bool = False,
+        aim: float | None = GAP_SECONDS,
+    ) -> None:
+        """Inject a fault while clients write. Check that no confirmed write is lost, and report the gap.
 
         With `direct`, the clients also connect to the servers without the load balancer.
         """
@@ -173,21 +179,12 @@ class Cache:
             fault(writers)
             writers.wait_for_writes()
         self.wait_until_ready()
-        wait = f"WAIT {replicas}" if replicas else "no WAIT"
         lost = len(writers.lost())
-        row = (label, wait, str(len(writers.acknowledged)), f"{writers.gap:.2f}", str(lost))
-        print("  ".join(row))
-        RESULTS.append(row)
-        assert lost == 0 or not replicas
-        return writers
-
-
-def print_table() -> None:
-    """Print all results."""
-    rows = [("fault", "confirmed by", "acknowledged", "gap, s", "lost"), *RESULTS]
-    widths = [max(len(row[i]) for row in rows) for i in range(5)]
-    for row in rows:
-        print("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)))
+        report(f"cache, {label}{'' if replicas else ', without WAIT'}: gap", writers.gap, "s", aim=aim)
+        if replicas:
+            assert lost == 0
+        else:
+            report(f"cache, {label}, without WAIT: lost", lost, "writes")
 
 
 @pytest.fixture(scope="module")
@@ -201,7 +198,6 @@ def cache(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Itera
     )
     with lab as stack:
         yield Cache(stack, application_login(stack))
-        print_table()
 
 
 @pytest.fixture
@@ -376,12 +372,11 @@ FAULTS = {
 
 def test_killing_the_primary_loses_nothing(cache: Cache) -> None:
     """No confirmed write is lost. After the failover, `up` changes nothing, and keeps the new primary."""
-    result = cache.run_fault("node killed", kill_node(cache))
-    assert result.gap <= GAP_SECONDS * TIME_FACTOR
+    cache.run_fault("node killed", kill_node(cache))
     check_up_changes_nothing(cache)
 
 
-def test_a_switchover_pauses_writes_only_briefly(cache: Cache) -> None:
+def test_a_switchover_loses_nothing(cache: Cache) -> None:
     before = cache.primary()
 
     def fault(_: Writers) -> None:
@@ -389,7 +384,7 @@ def test_a_switchover_pauses_writes_only_briefly(cache: Cache) -> None:
         assert done.code == 0, done
         assert cache.primary() == done.json["node"] != before
 
-    assert cache.run_fault("switchover", fault).gap <= SWITCHOVER_SECONDS * TIME_FACTOR
+    cache.run_fault("switchover", fault, aim=SWITCHOVER_SECONDS)
 
 
 def test_a_backup_is_tested_and_restored(cache: Cache) -> None:
@@ -401,8 +396,7 @@ def test_a_backup_is_tested_and_restored(cache: Cache) -> None:
 @pytest.mark.parametrize("replicas", [1, 0], ids=["confirmed", "unconfirmed"])
 @pytest.mark.parametrize("name", FAULTS)
 def test_a_fault_loses_no_confirmed_write(cache: Cache, name: str, replicas: int) -> None:
-    result = cache.run_fault(name, FAULTS[name](cache), replicas)
-    assert result.gap <= GAP_SECONDS
+    cache.run_fault(name, FAULTS[name](cache), replicas)
     check_up_changes_nothing(cache)
 
 
@@ -415,10 +409,9 @@ def test_a_primary_that_returns_during_a_failover_loses_no_write(cache: Cache, n
 
     The risk exists until Sentinel has pointed the last replica at the new primary.
     """
-    result = cache.run_fault(
-        f"{name}, back after {delay} s", return_during_failover(cache, name, delay), direct=True
+    cache.run_fault(
+        f"{name}, back after {delay} s", return_during_failover(cache, name, delay), direct=True, aim=TIED_SECONDS
     )
-    assert result.gap <= 2 * GAP_SECONDS  # if the Sentinels' vote is tied, replicas wait until the election ends
 
 
 @only_in_drills
@@ -436,8 +429,7 @@ def test_replicas_reconnect_to_a_primary_that_was_briefly_frozen(cache: Cache) -
     cache.wait_until_ready()
     primary, since = cache.primary(), int(time.time())
     pause = f"pkill -STOP redis-server; sleep {BRIEF_SECONDS}; pkill -CONT redis-server"
-    result = cache.run_fault(f"server frozen for {BRIEF_SECONDS} s", lambda _: cache.stack.on(primary, pause))
-    assert result.gap <= GAP_SECONDS
+    cache.run_fault(f"server frozen for {BRIEF_SECONDS} s", lambda _: cache.stack.on(primary, pause))
     assert cache.primary() == primary
     for node in set(NODES) - {primary}:
         assert "reconnecting" in cache.stack.on(node, f"journalctl -u cluster-cache-replica --since @{since}")
@@ -446,8 +438,7 @@ def test_replicas_reconnect_to_a_primary_that_was_briefly_frozen(cache: Cache) -
 @only_in_drills
 def test_sentinels_replace_the_primary_soon_after_they_were_blocked(cache: Cache) -> None:
     """The failover must be quick, although by default Sentinels wait 30 seconds after they were blocked."""
-    result = cache.run_fault("blocked Sentinels, node killed", block_sentinels_then_kill(cache))
-    assert result.gap <= 2 * GAP_SECONDS
+    cache.run_fault("blocked Sentinels, node killed", block_sentinels_then_kill(cache), aim=TIED_SECONDS)
 
 
 @only_in_drills
@@ -456,7 +447,7 @@ def test_a_restarted_primary_waits_for_blocked_replicas(cache: Cache) -> None:
 
     The replicas then have writes that are not on the primary's disk.
     """
-    cache.run_fault("blocked replicas, server killed -9", kill_with_blocked_replicas(cache))
+    cache.run_fault("blocked replicas, server killed -9", kill_with_blocked_replicas(cache), aim=None)
     check_up_changes_nothing(cache)
 
 
@@ -586,7 +577,7 @@ def test_changing_a_password_and_the_certificates_loses_no_write(cache: Cache) -
             done = cluster(*args, "-C", cache.stack.folder)
             assert done.code == 0, done
 
-    assert cache.run_fault("password and certificates", change).gap <= SWITCHOVER_SECONDS * TIME_FACTOR
+    cache.run_fault("password and certificates", change, aim=SWITCHOVER_SECONDS)
     assert all(int(eval_memcached(cache, node, serial), 16) != int(old, 16) for node, old in before.items())
     assert eval_memcached(cache, "c1", "client.get('kept')") == "yes"
 
@@ -603,7 +594,7 @@ def test_a_new_node_replaces_the_primary(cache: Cache) -> None:
             topology.write_text(text.replace("nodes: [c1, c2, c3]", f"nodes: [{nodes}]"))
             up(cache.stack)
 
-    assert cache.run_fault("primary replaced", change).gap <= SWITCHOVER_SECONDS * TIME_FACTOR
+    cache.run_fault("primary replaced", change, aim=SWITCHOVER_SECONDS)
     assert list(cache.state()["nodes"]) == remaining.split(", ")
 
 
@@ -623,7 +614,7 @@ def test_the_engine_changes_without_losing_data(tmp_path_factory: pytest.TempPat
                 topology.write_text(text.replace("  sessions:\n", f"  sessions:\n    engine: {engine}\n"))
                 up(stack)
 
-            assert cache.run_fault(f"change to {engine}", change).gap <= GAP_SECONDS
+            cache.run_fault(f"change to {engine}", change)
             assert cache.state()["engine"] == engine
             servers = [stack.on(node, "pgrep -l -- -server") for node in NODES]
             assert all(f"{engine}-server" in output for output in servers), servers

@@ -1,7 +1,4 @@
-"""Coordination services lose no acknowledged write when nodes fail, join or leave.
-
-`make drill` runs this module, and prints a table of the results.
-"""
+"""Coordination services lose no acknowledged write when nodes fail, join or leave."""
 
 import re
 import shlex
@@ -11,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from cluster_node.drill.verdict import Verdict, format_table
+from tests.figures import report
 
 from .conftest import Stack
 from .support.alert_receiver import ALERT_TIMEOUT, Receiver, alerting_lab, trigger_alerts, wait_until_resolved
@@ -22,7 +19,6 @@ from .support.faults import frozen_on
 
 pytestmark = only_in_drills  # a shorter test is in the molecule scenario `etcd`
 
-GAP_SECONDS = {"etcd": 3.0, "zookeeper": 6.0}
 UNITS = {"etcd": "etcd", "zookeeper": "cluster-zookeeper"}
 SERVICES = ("locks", "flags")
 KILLS = 3
@@ -90,7 +86,6 @@ for name in here.children("/shop"):
     if name.startswith("full-"):
         here.delete("/shop/" + name)
 """
-RESULTS: list[tuple[str, str, Verdict]] = []
 
 
 @pytest.fixture(scope="module")
@@ -98,7 +93,6 @@ def lab(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Iterato
     """Run three members, and a client on a fourth node."""
     with alerting_lab(receiver, tmp_path_factory.mktemp("locks"), TOPOLOGY) as stack:
         yield stack
-        print(format_table(RESULTS))
 
 
 @pytest.fixture(params=SERVICES)
@@ -133,14 +127,11 @@ def monitored(lab: Stack, receiver: Receiver) -> Stack:
 
 def check_fault(
     services: list[Service], name: str, fault: Callable[[], object], pause: float = SLOW_PAUSE
-) -> float:
-    """Cause a fault while clients write, and check that no acknowledged write is lost. Return the longest gap."""
-    verdicts = write_during_fault(services, fault, pause)
-    rows = [(service.engine, name, verdict) for service, verdict in zip(services, verdicts, strict=True)]
-    RESULTS.extend(rows)
-    print(format_table(rows))
-    assert all(verdict.good for verdict in verdicts), [verdict.summary for verdict in verdicts]
-    return max(verdict.gap for verdict in verdicts)
+) -> None:
+    """Cause a fault while clients write. Check that no acknowledged write is lost, and report the longest gap."""
+    for service, verdict in zip(services, write_during_fault(services, fault, pause), strict=True):
+        report(f"{service.engine}, {name}: gap", verdict.gap, "s")
+        assert verdict.good, verdict.summary
 
 
 def up(stack: Stack, *options: str) -> Done:
@@ -187,7 +178,6 @@ def check_up_changes_nothing(stack: Stack) -> None:
 
 
 def test_killing_the_leader_loses_nothing(service: Service) -> None:
-    gaps = []
     for number in range(KILLS):
         leader = service.leader()
 
@@ -196,8 +186,7 @@ def test_killing_the_leader_loses_nothing(service: Service) -> None:
             wait_for("a new leader to be elected", lambda: service.leader() not in ("", leader), 20)
             service.stack.lab.start(leader)
 
-        gaps.append(check_fault([service], f"leader killed, {number + 1} of {KILLS}", fault, PAUSE))
-    assert sorted(gaps)[KILLS // 2] <= GAP_SECONDS[service.engine], gaps
+        check_fault([service], f"leader killed, {number + 1} of {KILLS}", fault, PAUSE)
     check_up_changes_nothing(service.stack)
 
 

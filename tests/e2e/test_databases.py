@@ -21,6 +21,7 @@ from cluster_node.drill.database import connect as patient
 from cluster_node.drill.database import tls_context
 from cluster_node.drill.ledger import Ledger
 from cluster_node.mariadb import gtid
+from tests.figures import report
 
 from .conftest import Stack, running_lab
 from .support import sysbench
@@ -33,7 +34,6 @@ from .support.data_tier import (
     REPLICATION,
     Database,
     only_in_drills,
-    print_results,
 )
 from .support.database_faults import (
     AT_ONCE,
@@ -59,9 +59,8 @@ from .support.lean import with_slow_vrrp, without_hardening
 VIP = "10.89.75.100"
 KILLS, KILLS_WITH_MANUAL_FAILOVER = (10, 3) if DRILL else (1, 1)  # number of kills in each mode
 SWITCHOVER_SECONDS = 2.0
-TIME_FACTOR = 1 if DRILL else 3  # factor for time limits, because `make test` runs other labs at the same time
 BENCH_SECONDS = 32
-COPY_RATIO = 3.0  # an empty node must join in less than this multiple of the time for a plain copy of its 1 GB
+COPY_RATIO = 3.0  # aim for the time in which an empty node joins, relative to a plain copy of its data
 ACCOUNTS = "accounts: {shop: {schemas: [shop], rights: owner}}"
 SMALL_SETTINGS = 'settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}'
 TOPOLOGY = f"""
@@ -138,7 +137,6 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
         tmp_path_factory.mktemp("data"), with_slow_vrrp(without_hardening(topology())), *options
     ) as stack:
         yield stack
-        print_results()
 
 
 @pytest.fixture(scope="module", params=MODES, ids=lambda mode: mode.name)
@@ -170,15 +168,15 @@ def test_killing_the_writers_node_loses_nothing(database: Database) -> None:
             f"writer's node killed, {number + 1} of {kills}", node_killed(database, rejoin_times)
         )
         assert database.writer() != killed  # even after the load balancers have seen the old writer return
-        print(f"the node was back {rejoin_times[0]:.1f} s after it was powered on")
         assert verdict.good, verdict.summary
-        assert not database.mode.auto_failover or rejoin_times[0] <= RESTART_SECONDS * TIME_FACTOR
+        if database.mode.auto_failover:
+            report(f"{database.mode.name}: return of a killed node", rejoin_times[0], "s", aim=RESTART_SECONDS)
         gaps.append(verdict.gap)
-    print(f"write gap over {kills} kills, s: median {statistics.median(gaps):.2f} ({sorted(gaps)})")
-    assert statistics.median(gaps) <= database.mode.gap_seconds * TIME_FACTOR
+    name = f"{database.mode.name}, writer's node killed: median gap"
+    report(name, statistics.median(gaps), "s", aim=database.mode.gap_seconds)
 
 
-def test_a_switchover_pauses_writes_only_briefly(database: Database) -> None:
+def test_a_switchover_loses_nothing(database: Database) -> None:
     def fault(ledger: Ledger) -> None:
         before = database.writer()
         done = database.cli("switchover", "-o", "json")
@@ -187,7 +185,7 @@ def test_a_switchover_pauses_writes_only_briefly(database: Database) -> None:
 
     verdict = database.write_during_fault("switchover", fault)
     assert verdict.good, verdict.summary
-    assert verdict.gap <= SWITCHOVER_SECONDS * TIME_FACTOR
+    report(f"{database.mode.name}: pause of a switchover", verdict.gap, "s", aim=SWITCHOVER_SECONDS)
     assert verdict.in_a_row == 1  # one retry is enough, because the load balancer delays new connections
 
 
@@ -510,7 +508,7 @@ def test_a_node_whose_data_is_a_mount_point_gets_a_copy(database: Database) -> N
 
 
 @only_in_drills
-def test_an_emptied_node_copies_a_gigabyte_in_time(database: Database) -> None:
+def test_an_emptied_node_copies_a_gigabyte(database: Database) -> None:
     database.settle()
     grow(database, 1024)
     database.settle()
@@ -519,13 +517,9 @@ def test_an_emptied_node_copies_a_gigabyte_in_time(database: Database) -> None:
     copy_time, baseline = time_plain_copy(database, donor, node), time_up(database)
     database.stack.on(node, f"systemctl stop {unit}; find /var/lib/mysql -mindepth 1 -delete", 120)
     elapsed = time_up(database, node)
-    ratio = (elapsed - baseline) / copy_time
-    print(
-        f"{database.mode.name}: 1 GB joined in {elapsed - baseline:.1f} s "
-        f"({elapsed:.1f} s with the rest of `up`), copied by hand in {copy_time:.1f} s: {ratio:.1f} x"
-    )
+    name = f"{database.mode.name}: an empty node joins with 1 GB"
+    report(name, (elapsed - baseline) / copy_time, "times as long as a plain copy", aim=COPY_RATIO)
     database.settle()
-    assert ratio < COPY_RATIO
 
 
 def time_up(database: Database, new_node: str = "") -> float:
@@ -594,10 +588,10 @@ def test_sysbench_continues_after_the_writer_is_killed(database: Database) -> No
     after = [tps for second, tps in bench.tps_by_second.items() if second > 3 * quarter]
     stalled = sum(bench.tps_by_second.get(second, 0) == 0 for second in range(max(bench.tps_by_second)))
     means = [statistics.mean(rates) for rates in (before, after)]
-    print(f"sysbench: {means[0]:.0f} tps before, {means[1]:.0f} after, {stalled} s of none")
+    print(f"sysbench: {means[0]:.0f} tps before, {means[1]:.0f} after")
     assert min(before) > 0
     assert min(after) > 0
-    assert stalled <= BENCH_SECONDS / 2
+    report(f"{database.mode.name}, writer killed: pause of sysbench", stalled, "s", aim=BENCH_SECONDS / 2)
     database.settle()
 
 

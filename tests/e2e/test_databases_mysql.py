@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from .conftest import Stack, running_lab
-from .support.data_tier import MYSQL_REPLICATION, Database, only_in_drills, print_results
+from .support.data_tier import MYSQL_REPLICATION, Database, only_in_drills
 from .test_databases import (  # noqa: F401  these tests run here with the fixtures below
     ACCOUNTS,
     SMALL_SETTINGS,
@@ -20,8 +20,8 @@ from .test_databases import (  # noqa: F401  these tests run here with the fixtu
     test_a_second_up_changes_nothing,
     test_a_setting_that_needs_a_restart_loses_nothing,
     test_a_switchover_killed_half_way_loses_nothing,
-    test_a_switchover_pauses_writes_only_briefly,
-    test_an_emptied_node_copies_a_gigabyte_in_time,
+    test_a_switchover_loses_nothing,
+    test_an_emptied_node_copies_a_gigabyte,
     test_certificates_and_passwords_change_while_clients_write,
     test_killing_the_node_under_lag_loses_nothing,
     test_killing_the_writers_node_loses_nothing,
@@ -64,7 +64,6 @@ databases:
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     with running_lab(tmp_path_factory.mktemp("mysql"), TOPOLOGY) as stack:
         yield stack
-        print_results()
 
 
 @pytest.fixture(scope="module")

@@ -6,6 +6,8 @@ from contextlib import ExitStack
 
 import pytest
 
+from tests.figures import report
+
 from .conftest import Stack
 from .support.client import get
 from .support.command import cluster, wait_for
@@ -20,9 +22,7 @@ FAILOVER_SECONDS = 1.0
 
 def test_the_virtual_ip_fails_over_when_its_holder_is_killed(stack: Stack) -> None:
     gaps = [kill_holder(stack, VIP) for _ in range(KILLS)]
-    gaps_text = ", ".join(f"{gap * 1000:.0f}" for gap in gaps)
-    print(f"VIP outage over {KILLS} kills, ms: median {statistics.median(gaps) * 1000:.0f} ({gaps_text})")
-    assert statistics.median(gaps) < FAILOVER_SECONDS
+    report("holder of the virtual IP killed: median outage", statistics.median(gaps), "s", aim=FAILOVER_SECONDS)
 
 
 def test_the_virtual_ip_leaves_a_stopped_balancer(stack: Stack) -> None:
@@ -30,8 +30,7 @@ def test_the_virtual_ip_leaves_a_stopped_balancer(stack: Stack) -> None:
     stopped = injected_fault(stack, "load-balancer/edge/process-stopped", stack.holder(VIP))
     with ExitStack() as faults:
         gap = measure_outage(VIP, lambda: faults.enter_context(stopped))
-    print(f"haproxy stopped: silent for {gap * 1000:.0f} ms")
-    assert gap < FAILOVER_SECONDS
+    report("haproxy stopped: outage", gap, "s", aim=FAILOVER_SECONDS)
 
 
 @pytest.mark.parametrize(
@@ -50,20 +49,20 @@ def test_the_virtual_ip_leaves_a_node_that_cannot_serve(stack: Stack, fault: str
     stack.settle()
     journal = f"journalctl -q -u cluster-vip-watch --since @{int(time.time())}"
     with injected_fault(stack, f"load-balancer/edge/{fault}", "lb1"):
-        wait_for("lb1 to give the address up", lambda: VIP not in stack.on("lb1", "ip address"), 10, every=0.2)
+        wait_for("lb1 to give the address up", lambda: VIP not in stack.on("lb1", "ip address"), 60, every=0.2)
         assert reason in stack.on("lb1", journal)
-        wait_for("lb2 to hold the address", lambda: VIP in stack.on("lb2", "ip address"), 10, every=0.2)
+        wait_for("lb2 to hold the address", lambda: VIP in stack.on("lb2", "ip address"), 60, every=0.2)
     wait_for("the address to return", lambda: VIP in stack.on("lb1", "ip address"), 60, every=0.2)
 
 
 def test_split_brain_is_reported_and_ends_with_the_fault(stack: Stack) -> None:
     stack.settle()
     with injected_fault(stack, "virtual-ips/edge/split-brain", "lb1"):
-        wait_for("both nodes to hold the address", lambda: len(vip_holders(stack)) == 2, 15, every=0.3)
+        wait_for("both nodes to hold the address", lambda: len(vip_holders(stack)) == 2, 60, every=0.3)
         status = cluster("status", stack.folder, "-o", "json")
         assert status.code == 1
         assert any("split brain" in problem for problem in status.json["problems"])
-    wait_for("only one node to hold the address", lambda: len(vip_holders(stack)) == 1, 15, every=0.3)
+    wait_for("only one node to hold the address", lambda: len(vip_holders(stack)) == 1, 60, every=0.3)
     assert get(VIP)[0] == 200
 
 

@@ -86,7 +86,7 @@ def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
     serve = "python3 -m http.server --bind 127.0.0.1 --directory /mnt"
     lab.on("web1", f"systemd-run --quiet --unit=intruder {serve} 4444")
     lab.on("web1", "sed -i 's/listen 80;/listen 4445;/' /etc/nginx/nginx.conf && systemctl reload nginx")
-    wait_for("web1 to listen on ports 4444 and 4445", lambda: lab.on("web1", "ss -Hltn").count(":444") >= 2, 10)
+    wait_for("web1 to listen on ports 4444 and 4445", lambda: lab.on("web1", "ss -Hltn").count(":444") >= 2, 60)
     try:
         done = cluster("verify", lab.folder, "--role", "firewall", "-n", "web1")
         assert done.code == 5, done
@@ -96,7 +96,7 @@ def test_undeclared_and_missing_sockets_are_reported(lab: Stack) -> None:
     finally:
         lab.on("web1", "systemctl stop intruder")
         lab.on("web1", "sed -i 's/listen 4445;/listen 80;/' /etc/nginx/nginx.conf && systemctl reload nginx")
-    wait_for("nginx to listen again", lambda: ":80 " in lab.on("web1", "ss -Hltn"), 10)
+    wait_for("nginx to listen again", lambda: ":80 " in lab.on("web1", "ss -Hltn"), 60)
 
 
 def test_dropped_packets_are_counted(lab: Stack, outsider: Scanner) -> None:

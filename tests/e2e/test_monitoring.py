@@ -19,6 +19,8 @@ from typing import Any
 
 import pytest
 
+from tests.figures import report
+
 from .conftest import Stack, running_lab
 from .support import alert_cases, health_cases
 from .support.alert_receiver import (
@@ -31,7 +33,7 @@ from .support.alert_receiver import (
 )
 from .support.command import cluster, start, wait_for
 from .support.dashboards import QueryResult, count_rows, run_all_queries
-from .support.data_tier import DRILL, only_in_drills
+from .support.data_tier import only_in_drills
 from .support.lean import with_slow_vrrp, without_hardening
 from .support.monitoring_costs import NODE_MEGABYTES, measure_costs, node_total
 from .support.status_page import Browser, PageContent, differences
@@ -210,10 +212,9 @@ def latest_run(stack: Stack, command: str) -> str:
     return next(str(row["run"]) for row in rows if row["verb"] == command)
 
 
-def test_the_page_is_fast_and_needs_a_certificate(browser: Browser) -> None:
+def test_the_page_needs_a_certificate(browser: Browser) -> None:
     times = browser.time_requests(7)
-    print(f"the page took {times[0]:.3f} to {times[-1]:.3f} s, {len(browser.get())} bytes")
-    assert not DRILL or times[len(times) // 2] < 1  # no limit in `make test`, which runs other labs in parallel
+    report("status page: median time of a request", times[len(times) // 2], "s", aim=1)
     with pytest.raises((ssl.SSLError, OSError)):
         browser.get(with_certificate=False)
 

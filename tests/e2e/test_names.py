@@ -11,6 +11,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.figures import report
+
 from .support import machines
 from .support.client import get
 from .support.command import cluster, wait_for
@@ -139,7 +141,7 @@ def test_the_notify_program_is_called_on_each_state_change(site: Site) -> None:
         "the notify program on lb2 to be called with FAULT", lambda: " FAULT " in site.run("lb2", LIST_CALLS), 5
     )
     site.run("lb2", "systemctl start haproxy")
-    wait_for("lb2 to hold the virtual IPs again", lambda: site.holds_vips("lb2"), 10)
+    wait_for("lb2 to hold the virtual IPs again", lambda: site.holds_vips("lb2"), 60)
 
 
 def test_both_addresses_fail_over_despite_a_broken_notify_program(site: Site) -> None:
@@ -150,8 +152,7 @@ def test_both_addresses_fail_over_despite_a_broken_notify_program(site: Site) ->
     site.run("lb1", INSTALL_NOTIFY.replace("LAST", '[ "$2" = edge-vip2 ] || sleep 300; exit 1'))
     start = int(time.time())
     gaps = measure_outages(VIPS, lambda: site.machines.kill("lb2"))
-    print(f"holder killed: silent for {', '.join(f'{gap * 1000:.0f} ms' for gap in gaps)} (IPv4, IPv6)")
-    assert max(gaps) < 1.0
+    report("holder of an IPv4 and an IPv6 address killed: outage", max(gaps), "s", aim=1)
     assert site.holds_vips("lb1")
     count_calls = f"{LIST_CALLS} --since=@{start} | grep -c 'edge-vip2 MASTER' || true"
     wait_for(

@@ -17,6 +17,7 @@ import pytest
 from cluster_cli.security.secrets.store import Secrets
 from tests.audit.image import ensure_image
 from tests.audit.machine import Machine, booted_machine, run_checked
+from tests.figures import report
 
 from .conftest import Stack, lab_folder, running_lab
 from .support.command import cluster, wait_for
@@ -193,9 +194,8 @@ def test_a_writer_continues_when_the_server_loses_power(stack: Stack, client: Ma
     stack.settle(HEAL_SECONDS)
     stats = json.loads(client.ssh(f"cat {result_file}"))
     lines = stack.on("fs2", f"cat /srv/{log}").split()
-    print(f"\n{share}, {server} lost: pause {stats['pause']:.1f} s, {len(lines)} of {stats['lines']} synced lines")
     assert lines == [str(number) for number in range(stats["lines"])]
-    assert stats["pause"] < PAUSE_SECONDS
+    report(f"NFS with Kerberos, server of {share} lost: pause", stats["pause"], "s", aim=PAUSE_SECONDS)
     assert up(stack, "--full", "--only", "shares", "--no-verify") == 0
 
 

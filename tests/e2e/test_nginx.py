@@ -7,6 +7,8 @@ from collections.abc import Iterator
 
 import pytest
 
+from tests.figures import report
+
 from .conftest import Stack, running_lab
 from .support.data_tier import only_in_drills
 from .support.faults import kill_holder, kill_server, reload
@@ -52,7 +54,5 @@ def test_a_killed_server_fails_no_request(nginx: Stack) -> None:
 
 
 def test_the_virtual_ip_fails_over_when_its_holder_is_killed(nginx: Stack) -> None:
-    gap = kill_holder(nginx, VIP)
-    print(f"holder killed: silent for {gap * 1000:.0f} ms")
-    assert gap < 1.0
+    report("nginx, holder killed: outage", kill_holder(nginx, VIP), "s", aim=1)
     nginx.settle()

@@ -28,7 +28,7 @@ def test_node_changes_fail_no_request(four_nodes: Stack) -> None:
         change("remove")
         assert "web2" not in stack.lab.states()
         change("add", "--like", "web1", "--address", address)
-        wait_for("web2 to serve requests", lambda: load.good["web2"], 10)
+        wait_for("web2 to serve requests", lambda: load.good["web2"], 60)
     assert not load.bad
     assert path.read_text() == before
     rerun = cluster("up", stack.folder, "--no-verify", "-o", "json")

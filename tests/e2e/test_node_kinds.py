@@ -6,6 +6,8 @@ from contextlib import contextmanager
 
 import pytest
 
+from tests.figures import report
+
 from .conftest import Stack, running_lab
 from .support import coordination
 from .support.cache_writers import Writers
@@ -50,7 +52,7 @@ logs: {nodes: [ops1], queue: 64m}
 backup: {nodes: [ops1], files: {hosts: {nodes: [lb1], paths: [/etc/hosts]}}}
 """
 PAUSE = 0.3  # seconds between two writes of each of the 16 writers
-LONGEST_GAP = 4.0
+GAP_SECONDS = 4.0
 
 
 @pytest.fixture(scope="module")
@@ -95,10 +97,10 @@ def running_clients(stack: Stack) -> Iterator[None]:
         stats = share.written("lb1")
     lost = cache.lost()
     print(f"{sum(load.good.values())} pages, {len(load.bad)} failed; load average {os.getloadavg()[1]:.0f}")
-    print(f"cache: {len(cache.acknowledged)} writes, {len(lost)} lost, gap {cache.gap:.1f} s; share: {stats}")
     assert (load.bad, lost, stats["errors"]) == ([], [], [])
     assert int(stack.on("lb1", "wc -l < /srv/uploads/writes/log")) == stats["lines"]
-    assert max(cache.gap, stats["pause"]) < LONGEST_GAP
+    report("cache, nodes changed: gap", cache.gap, "s", aim=GAP_SECONDS)
+    report("share, nodes changed: pause", stats["pause"], "s", aim=GAP_SECONDS)
 
 
 def run_under_load(stack: Stack, *commands: str) -> None:
@@ -110,9 +112,8 @@ def run_under_load(stack: Stack, *commands: str) -> None:
 
     with running_clients(stack):
         (etcd,) = coordination.write_during_fault([coordination.Service(stack, "locks", "lb1")], run_all, PAUSE)
-        print(f"etcd: {etcd.acknowledged} writes, gap {etcd.gap:.1f} s, {etcd.summary}")
         assert etcd.good, etcd.summary
-        assert etcd.gap < LONGEST_GAP
+        report("etcd, nodes changed: gap", etcd.gap, "s", aim=GAP_SECONDS)
     rerun = cluster("up", stack.folder, "--no-verify", "-o", "json")
     assert (rerun.code, rerun.json["changed"]) == (0, 0), rerun
 

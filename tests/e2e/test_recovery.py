@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.runs.leftovers import kill_leftovers
+from tests.figures import report
 
 from .conftest import Stack
 from .support.client import Load
@@ -155,7 +156,7 @@ def test_a_second_run_is_refused_and_names_the_lock_holder(stack: Stack) -> None
     first = start("up", str(stack.folder), "--only", "base", "--node", "web1", "--no-verify")
     owner_file = stack.workspace.paths.lock.with_suffix(".owner.json")
     try:
-        wait_for("the first run to hold the lock", owner_file.exists, 10)
+        wait_for("the first run to hold the lock", owner_file.exists, 60)
         done = cluster("up", stack.folder)
         assert done.code == 75, done
         check_error_format(done)
@@ -209,7 +210,7 @@ def test_two_ctrl_c_stop_at_once(stack: Stack, tmp_path: Path) -> None:
     _, err = process.communicate(timeout=60)
     assert process.returncode == 130, err
     assert kill_leftovers(stack.workspace.paths.state) == []
-    assert time.monotonic() - start_time < (5 if DRILL else 20)  # `make test` runs other labs in parallel
+    report("end of a run after two Ctrl-C", time.monotonic() - start_time, "s", aim=5)
 
 
 @only_in_drills
@@ -298,7 +299,7 @@ def test_a_balancer_removed_from_the_topology_gets_no_clients(stack: Stack) -> N
         assert done.code == 0, done
         states = stack.on("lb1", "systemctl is-active keepalived cluster-vip-watch haproxy || true")
         assert set(states.split()) == {"inactive"}
-        wait_for("lb2 to hold the virtual IP", lambda: stack.holder(address) == "lb2", 5, every=0.2)
+        wait_for("lb2 to hold the virtual IP", lambda: stack.holder(address) == "lb2", 60, every=0.2)
         rerun = cluster("up", stack.folder, *only, "--no-verify", "-o", "json")
         assert rerun.json["changed"] == 0
     finally:

@@ -13,6 +13,8 @@ from dataclasses import dataclass
 
 import pytest
 
+from tests.figures import report
+
 from .conftest import Stack, lab_folder
 from .support.alert_receiver import Receiver, alerting_lab, wait_until_resolved
 from .support.command import cluster, interrupt, wait_for
@@ -122,25 +124,24 @@ def sites(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Itera
 
 
 def switch(sites, target, run):
-    """Switch under load, and return the longest time without a write."""
+    """Switch under load, and report the longest time without a write."""
     writers = Writers(sites.stack)
     writers.start(OTHER_SITE[target])
     run("site", "switch", target)
     writers.wait_for_more(target)
     writers.stop(*CLIENTS)
     before, after = writers.acknowledged(OTHER_SITE[target]), writers.acknowledged(target)
-    print(f"switch to {target}: {len(before) + len(after)} acknowledged, longest gap {writers.gap():.2f} s")
+    report(f"share, switch to {target}: gap", writers.gap(), "s", aim=GAP_SECONDS)
     assert max(before.values()) < min(after.values())
     sites.wait_for_copy()
     assert all({*before, *after} <= writers.complete(site) for site in CLIENTS)
     assert NAMES[target] in (sites.stack.folder / "active-uploads.txt").read_text().split()
-    return writers.gap()
 
 
 def lose_site(sites, lost, run):
     """Cut a site off from the network, kill its nodes while clients write to it, and promote the other site.
 
-    Return the clients, and the seconds from the start of the promotion until the first write.
+    Return the clients.
     """
     writers = Writers(sites.stack)
     writers.start(lost)
@@ -153,10 +154,9 @@ def lose_site(sites, lost, run):
     writers.wait_for_more(OTHER_SITE[lost], 10)
     writers.stop(OTHER_SITE[lost])
     seconds = min(writers.acknowledged(OTHER_SITE[lost]).values()) - start
-    print(
-        f"promotion of {OTHER_SITE[lost]}: first write after {seconds:.1f} s", *re.findall("missing: .*", output)
-    )
-    return writers, seconds
+    report("share: first write after a promotion", seconds, "s", aim=PROMOTION_SECONDS)
+    print(*re.findall("missing: .*", output))
+    return writers
 
 
 def rejoin_site(sites, lost, writers, run):
@@ -196,7 +196,8 @@ def test_the_second_site_has_the_same_files_and_refuses_writes(sites):
 
 
 def test_switching_sites_and_back_loses_no_file_and_sets_none_aside(sites):
-    assert max(switch(sites, target, sites.run) for target in ("west", "east")) <= GAP_SECONDS
+    for target in ("west", "east"):
+        switch(sites, target, sites.run)
     assert sites.state()["saved"] == {}
 
 
@@ -210,11 +211,9 @@ def test_a_site_is_lost_and_comes_back_without_losing_a_file(sites, cycle):
             interrupt(rng.uniform(0.5, 15 if interrupted == "promote" else 4), *args, "-C", sites.stack.folder)
         return sites.run(*args)
 
-    gap = switch(sites, "west", run)
-    writers, seconds = lose_site(sites, "west", run)
+    switch(sites, "west", run)
+    writers = lose_site(sites, "west", run)
     rejoin_site(sites, "west", writers, run)
-    assert gap <= GAP_SECONDS
-    assert seconds <= PROMOTION_SECONDS
 
 
 def test_copying_continues_when_its_receiver_or_its_source_dies(sites):

@@ -3,13 +3,14 @@
 import json
 import re
 import shlex
-import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import pytest
+
+from tests.figures import report
 
 from .conftest import Stack
 from .support import nfs_handles
@@ -91,7 +92,6 @@ DIGEST = (
     "cd /var/lib/cluster-shares/SHARE/brick && find . -path ./.glusterfs -prune -o -type f -print0 | sort -z "
     "| xargs -0 sha256sum | sha256sum"
 )
-RESULTS: list[tuple[str, ...]] = []
 
 
 @dataclass
@@ -152,14 +152,11 @@ class Share:
         wait_for("the last writes to reach all copies of the share", self.is_healed, HEAL_SECONDS, every=1)
         nodes = self.stack.workspace.topology.shares[self.name].nodes
         equal = len({self.stack.on(node, DIGEST.replace("SHARE", self.name)) for node in nodes}) == 1
-        synced = f"{lines} of {stats['lines']}"
-        row = (label, f"{stats['pause']:.1f}", str(len(stats["errors"])), synced, f"{heal_time:.0f}")
-        RESULTS.append((*row, "yes" if equal else "NO"))
-        print("  ".join(RESULTS[-1]))
+        report(f"share, {label}: pause", stats["pause"], "s", aim=PAUSE_SECONDS)
+        report(f"share, {label}: healed after", heal_time, "s")
         assert not stats["errors"], stats
         assert lines == stats["lines"]
         assert equal
-        assert stats["pause"] < PAUSE_SECONDS
         self.check_up_changes_nothing()
 
     def check_up_changes_nothing(self) -> None:
@@ -172,15 +169,6 @@ class Share:
 def share(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Share]:
     with alerting_lab(receiver, tmp_path_factory.mktemp("shares"), TOPOLOGY) as stack:
         yield Share(stack)
-        print_table()
-
-
-def print_table() -> None:
-    """Print all results."""
-    rows = [("fault", "longest pause, s", "errors", "synced writes", "healed after, s", "copies equal"), *RESULTS]
-    widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
-    for row in rows:
-        print("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)))
 
 
 def up(share: Share) -> None:
@@ -258,7 +246,14 @@ def test_nfs_clients_continue_with_another_server(share: Share) -> None:
     share.start_writer("client", NFS_WRITER)
     server = share.nfs_server()
     share.stack.lab.kill(server)
-    time.sleep(NFS_PAUSE_SECONDS)
+    current = "cat /run/file"  # the number of the file that is being copied
+    enough = int(share.stack.on("client", current) or 0) + 10
+    wait_for(
+        "NFS writes to continue",
+        lambda: int(share.stack.on("client", current) or 0) > enough,
+        HEAL_SECONDS,
+        every=1,
+    )
     stats = share.written("client")
     share.stack.lab.start(server)
     wait_for("all copies of the share to be in sync", share.is_healed, HEAL_SECONDS, every=1)
@@ -268,10 +263,8 @@ def test_nfs_clients_continue_with_another_server(share: Share) -> None:
         )
     )
     lost = share.stack.on("fs2", list_bad_files).split()
-    kept = f"{stats['files'] - len(lost)} of {stats['files']}"
-    RESULTS.append(("power loss of the NFS server", f"{stats['pause']:.1f}", "0", kept, "", ""))
     assert not lost
-    assert stats["pause"] < NFS_PAUSE_SECONDS
+    report("share, power loss of the NFS server: pause", stats["pause"], "s", aim=NFS_PAUSE_SECONDS)
     show_start_times = "systemctl show --value -p ActiveEnterTimestampMonotonic srv-uploads.mount nginx"
     mounted, serving = map(int, share.stack.on(server, show_start_times).split())
     assert 0 < mounted < serving

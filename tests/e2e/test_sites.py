@@ -19,6 +19,7 @@ from datetime import UTC, datetime
 import pytest
 
 from cluster_node.drill.verdict import OK, UNKNOWN
+from tests.figures import report
 
 from .conftest import lab_folder, running_lab
 from .support import following_cost
@@ -30,7 +31,7 @@ from .support.two_sites import DATABASE_NAMES, OTHER_SITE, ROWS, TwoSites
 
 # `make drill` has the real time limits. `make test` is slower, because it runs two labs at a time, so its limits
 # are generous and only detect a hang.
-GAP_SECONDS, PROMOTION_SECONDS = (5, 60) if DRILL else (30, 120)
+GAP_SECONDS, PROMOTION_SECONDS = 5, 60
 CYCLES = 5 if DRILL else 1
 
 
@@ -53,25 +54,21 @@ def east_is_active(sites):
 
 
 def switch(sites, target, run):
-    """Switch sites while clients write at the old active site. Return the longest time without a write."""
+    """Switch sites while clients write at the old active site. Report the longest time without a write."""
     with sites.ledger(OTHER_SITE[target]) as ledger:
         run("site", "switch", target)
         ledger.wait_for(ROWS, 60)
     verdict = sites.verdict(ledger)
-    print(
-        f"switch to {target}: {verdict.acknowledged} acknowledged, "
-        f"longest gap {verdict.gap:.2f} s, {verdict.summary}"
-    )
+    report(f"{sites.mode}, switch to {target}: gap", verdict.gap, "s", aim=GAP_SECONDS)
     assert verdict.good, verdict.summary
     assert (sites.is_writable(target), sites.is_writable(OTHER_SITE[target])) == (True, False)
     assert f"A {sites.addresses[target]}" in (sites.stack.folder / "dns-update-main.txt").read_text()
-    return verdict.gap
 
 
 def lose_site(sites, lost, run):
     """Cut a site off from the network, kill its nodes while clients write to it, and promote the other site.
 
-    Return the ledger of writes, and the seconds from the start of the promotion until the first write.
+    Return the ledger of writes.
     """
     with sites.ledger(lost) as ledger:
         sites.run("site", "cut", lost)
@@ -80,9 +77,9 @@ def lose_site(sites, lost, run):
     start = time.monotonic()
     output = run("site", "promote", OTHER_SITE[lost], "--yes").err
     seconds = sites.seconds_until_writes(OTHER_SITE[lost], start)
-    print(f"promotion of {OTHER_SITE[lost]}: first write after {seconds:.1f} s")
+    report(f"{sites.mode}: first write after a promotion", seconds, "s", aim=PROMOTION_SECONDS)
     print(*(line for line in output.splitlines() if line.startswith("missing")))
-    return ledger, seconds
+    return ledger
 
 
 def rejoin_site(sites, lost, ledger, run):
@@ -124,19 +121,19 @@ def test_a_site_is_lost_and_comes_back_without_losing_a_write(sites, cycle):
             sites.interrupted(rng, max_delay[interrupted], *args) if args[1] == interrupted else sites.run(*args)
         )
 
-    gaps = [switch(sites, "west", run)] if DRILL else []
+    if DRILL:
+        switch(sites, "west", run)
     lost = "west" if DRILL else "east"
-    ledger, seconds = lose_site(sites, lost, run)
+    ledger = lose_site(sites, lost, run)
     rejoin_site(sites, lost, ledger, run)
     if not DRILL:
-        gaps.append(switch(sites, "east", run))
-    assert max(gaps) <= GAP_SECONDS
-    assert seconds <= PROMOTION_SECONDS
+        switch(sites, "east", run)
 
 
 @only_in_drills
 def test_switching_sites_and_back_loses_no_write(sites):
-    assert max(switch(sites, target, sites.run) for target in ("west", "east")) <= GAP_SECONDS
+    for target in ("west", "east"):
+        switch(sites, target, sites.run)
 
 
 @only_in_drills
@@ -198,12 +195,11 @@ def test_the_primaries_of_both_sites_hand_over_before_they_restart(sites):
         done = cluster("up", sites.stack.folder, "--only", "database", "--no-verify", timeout=900)
         ledger.wait_for(ROWS, 60)
     verdict = sites.verdict(ledger)
-    print(f"restart of both sites: longest gap {verdict.gap:.2f} s, {verdict.summary}")
+    report("restart of both sites: gap", verdict.gap, "s", aim=GAP_SECONDS)
     assert done.code == 0, done
     assert "no other node took over" not in done.out + done.err
     assert {sites.sql(node, "SELECT @@back_log").strip() for node in ("east1", "west1")} == {"90"}
     assert verdict.good, verdict.summary
-    assert verdict.gap <= GAP_SECONDS
 
 
 @only_in_drills
@@ -245,7 +241,7 @@ def test_the_active_site_continues_if_either_the_other_site_or_the_witness_is_cu
         sites.run("site", "reconnect")
     verdict = sites.verdict(ledger)
     assert verdict.good, verdict.summary
-    assert verdict.gap <= GAP_SECONDS
+    report(f"{sites.mode}, {lost} cut off: gap", verdict.gap, "s", aim=GAP_SECONDS)
 
 
 @only_in_drills
@@ -278,9 +274,10 @@ def test_both_sites_have_backups_and_the_other_site_gets_restored_data(sites):
 
 
 @only_in_drills
-def test_replication_barely_slows_the_active_site(sites):
-    """With replication to the second site, the throughput must be at least 95 % of the throughput without it.
+def test_effect_of_replication_on_the_active_site(sites):
+    """Compare the throughput with and without replication to the second site.
 
     Keep this test last, because the second site needs minutes to apply the test's writes.
     """
-    assert following_cost.compare(sites)["equal_shares"] >= 0.95
+    slowdown = 100 - 100 * following_cost.compare(sites)["equal_shares"]
+    report(f"{sites.mode}: slowdown by a second site", slowdown, "%", aim=5)

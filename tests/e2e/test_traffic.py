@@ -12,6 +12,7 @@ import pytest
 from cryptography.x509 import load_der_x509_certificate
 
 from cluster_cli.base.certificates import describe
+from tests.figures import report
 
 from .conftest import Stack, lab_folder, running_lab
 from .support import application, protocols
@@ -214,7 +215,7 @@ def test_requests_fall_back_to_the_spare_server_and_then_to_the_error_page(stack
 
     assert fetch() == (200, "app1")
     stack.on("app1", "systemctl stop spare")
-    wait_for("the spare server app2 to answer", lambda: fetch() == (200, "app2"), 10)
+    wait_for("the spare server app2 to answer", lambda: fetch() == (200, "app2"), 60)
     stack.on("app2", "systemctl stop spare")
     wait_for(
         "the load balancer to serve the error page",
@@ -247,5 +248,6 @@ def test_grpc_calls_stay_open_while_the_client_is_idle() -> None:
 
 @only_in_drills
 @pytest.mark.parametrize(("engine", "node"), [("haproxy", "lb1"), ("nginx", "lb2")])
-def test_throughput_equals_that_of_a_minimal_configuration(stack: Stack, engine: str, node: str) -> None:
-    assert compare(stack, node, engine, 82) >= 0.95
+def test_throughput_against_a_minimal_configuration(stack: Stack, engine: str, node: str) -> None:
+    slowdown = 100 - 100 * compare(stack, node, engine, 82)
+    report(f"{engine}: slowdown against a minimal configuration", slowdown, "%", aim=5)

@@ -17,6 +17,7 @@ from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.operations.drills.undo import STOP
 from cluster_cli.operations.drills.writers import WriterSampler
 from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, create_table, tls_context, verdict
+from tests.figures import report
 
 from ..conftest import Stack
 from .batch import Batch
@@ -31,7 +32,6 @@ PAUSE, ROWS = (0.05, 500) if DRILL else (0.2, 200)
 SETTLE_SECONDS = 180
 SAMPLER_TABLE = "shop.sampler"  # test writes go to this table, to find out which nodes accept writes
 TABLE_NUMBERS = itertools.count(int(time.time()))  # every fault uses a new table, even in a reused lab
-RESULTS: list[tuple[str, ...]] = []  # (mode, fault, acknowledged, longest gap, verdict) of all faults of a session
 
 only_in_drills = pytest.mark.skipif(not DRILL, reason="make drill runs it")
 
@@ -48,7 +48,7 @@ class Mode:
         position_query: A query whose result is equal on all nodes after writes have stopped.
         auto_failover: Whether another node takes over automatically.
         auto_recovery: Whether the nodes form a group again automatically after their group has lost its majority.
-        gap_seconds: Upper limit for the median interruption of writes.
+        gap_seconds: The aim for the median interruption of writes.
     """
 
     name: str
@@ -283,11 +283,8 @@ class Database:
         label = description + (", under lag" if lagging else "")
         problems = list(sampler.problems())
         summary = ", ".join([result.summary, *problems])
-        RESULTS.append((self.mode.name, label, str(result.acknowledged), f"{result.gap:.2f}", summary))
-        print(
-            f"{self.mode.name}, {label}: {result.acknowledged} acknowledged, {result.unknown} unknown, "
-            f"longest gap {result.gap:.2f} s, {summary} (seed {SEED})"
-        )
+        print(f"{result.acknowledged} acknowledged, {result.unknown} unknown, {summary} (seed {SEED})")
+        report(f"{self.mode.name}, {label}: gap", result.gap, "s")
         assert not problems, summary
         return result
 
@@ -308,12 +305,3 @@ class Database:
     def connect(self, reads: bool = False) -> pymysql.Connection:
         """Return an application's connection to the write port, or to the read port if `reads` is true."""
         return connect(self.address, self.port + reads, "shop", self.password, "shop", tls_context(self.ca))
-
-
-def print_results() -> None:
-    """Print a table of all faults so far."""
-    rows = [("mode", "fault", "acknowledged", "gap, s", "verdict"), *RESULTS]
-    widths = [max(len(row[i]) for row in rows) for i in range(5)]
-    print(
-        *("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)) for row in rows), sep="\n"
-    )

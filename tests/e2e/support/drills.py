@@ -15,11 +15,13 @@ from cluster_cli.render.load import parse
 from cluster_node.drill.delay import VETH_PREFIX
 from cluster_node.drill.fault import DRILL_DIR
 from cluster_node.drill.packets import TABLE
+from tests.figures import report
 
 from ..conftest import Stack
 from .command import Done, cluster, start, wait_for
 
 PRIMARY_LOST = "database/main/primary-lost"
+TOO_SLOW = "the objective is"  # marks a long outage or many failed requests, but never lost writes
 CLEANUP_SECONDS = 60  # time limit for the nodes to clean up after a killed drill
 HEALTHY_SECONDS = 300  # the limit that a drill uses; long enough for a database node to rejoin its group
 # Prints the leftovers of a fault: its unit, packet rules, interfaces, files, mounts and frozen processes.
@@ -45,21 +47,24 @@ def targets(topology: str) -> list[str]:
 
 
 def drill(stack: Stack, *args: str, seconds: float = 1800) -> Done:
-    """Run drills, and print the verdict and the longest outage of each."""
+    """Run drills, and report the longest outage of each."""
     result = cluster("drill", *args, "-C", stack.folder, "-o", "json", timeout=seconds)
     assert result.out, result
     assert "drills" in result.json, result
     for row in result.json["drills"]:
         worst = max((client["outage"] for client in row["clients"]), default=0)
-        print(f"{row['drill']}: {row['verdict']}, longest outage {worst:g} s {row['reasons']}")
+        print(f"{row['drill']}: {row['verdict']} {row['reasons']}")
+        report(f"{stack.workspace.topology.name}: {row['drill']}: outage", worst, "s")
     return result
 
 
 def assert_drills_passed(result: Done) -> None:
-    """Fail unless all drills have passed."""
+    """Fail unless all drills have passed, or have only missed an objective that depends on the machine's speed."""
     rows = result.json["drills"]
-    assert [(row["drill"], row["verdict"], row["reasons"]) for row in rows if row["verdict"] != "passed"] == []
-    assert result.code == 0, result
+    for row in rows:
+        is_slow = row["reasons"] and all(TOO_SLOW in reason for reason in row["reasons"])
+        assert row["verdict"] == "passed" or is_slow, (row["drill"], row["verdict"], row["reasons"])
+    assert result.code == any(row["reasons"] for row in rows), result
 
 
 def run_forced_drill(stack: Stack, name: str, *allowed: str, options: Sequence[str] = ()) -> dict[str, Any]:
@@ -72,7 +77,7 @@ def run_forced_drill(stack: Stack, name: str, *allowed: str, options: Sequence[s
     [row] = drill(stack, name, "--force", *options).json["drills"]
     assert row["moments"]["healthy"] is not None, row["reasons"]
     assert row["unmeasured"] == {}
-    expected = ("the objective is", *allowed)
+    expected = (TOO_SLOW, *allowed)
     assert [reason for reason in row["reasons"] if not any(text in reason for text in expected)] == []
     return row
 

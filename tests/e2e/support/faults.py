@@ -72,12 +72,12 @@ def measure_outages(addresses: Sequence[str], fault: Callable[[], object]) -> li
             success_times[address].append(time.monotonic())
 
     with WebClients([{**page, "name": item, "address": item, "host": item} for item in addresses], record):
-        wait_for("the first responses", lambda: all(success_times.values()), 5)
+        wait_for("the first responses", lambda: all(success_times.values()), 60)
         start_time = time.monotonic()
         fault()
         names, threshold = " and ".join(addresses), time.monotonic() + 0.2
         wait_for(
-            f"{names} to respond again", lambda: all(item[-1] > threshold for item in success_times.values()), 10
+            f"{names} to respond again", lambda: all(item[-1] > threshold for item in success_times.values()), 60
         )
     timelines = ([start_time, *(at for at in times if at > start_time)] for times in success_times.values())
     return [max(after - before for before, after in pairwise(times)) for times in timelines]

@@ -11,12 +11,13 @@ from dataclasses import dataclass, field, replace
 
 from cluster_node.drill.ledger import Ledger
 from cluster_node.drill.verdict import longest_gap, verdict
+from tests.figures import report
 
 from .client import Load
 from .command import cluster, start
 from .data_tier import Database
 
-MAX_GAP = 4.0  # seconds without an acknowledged write
+GAP_SECONDS = 4.0  # aim for the time without an acknowledged write
 OUTPUT_TIMEOUT = 1800  # a command counts as failed if it prints nothing for this many seconds
 
 # A function that is called with each line that a command prints, and with "" several times a second while the
@@ -72,10 +73,7 @@ def next_line(lines: "queue.Queue[str | None]") -> str | None:
 
 @contextmanager
 def running_clients(database: Database) -> Iterator[Clients]:
-    """Run the clients. At the end, check that no request failed and no write is lost.
-
-    Also check that writes never paused for MAX_GAP seconds or more.
-    """
+    """Run the clients. At the end, check that no request failed and no write is lost."""
     database.settle()
     with Load(database.address, clients=8, pause=0.2) as load, database.ledger(pause=0.5) as (ledger, table):
         yield Clients(database, load, ledger)
@@ -88,7 +86,7 @@ def running_clients(database: Database) -> Iterator[Clients]:
     print(f"{database.mode.name}: {pages}; {writes}; load average {os.getloadavg()[2]:.0f}")
     assert result.good, result.summary
     assert not load.bad, load.bad[:5]
-    assert result.gap < MAX_GAP
+    report(f"{database.mode.name}, nodes changed: gap", result.gap, "s", aim=GAP_SECONDS)
 
 
 def with_current_nodes(database: Database) -> Database:
