@@ -2,7 +2,7 @@
 
 import shutil
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeVar
@@ -36,6 +36,7 @@ class Lab:
 
     example: Example
     stack: Stack
+    machines: Stack | None = None  # the containers that act as existing machines, if the example has such
     drills: list[dict[str, Any]] = field(default_factory=list)  # the results so far
     _results: dict[str, Any] = field(default_factory=dict)
 
@@ -112,6 +113,9 @@ class Lab:
         """Give a node a new machine."""
         self.settle()
         before = self.stack.on(node, "cat /etc/machine-id")
+        if self.machines:
+            self.machines.lab.remove([node], lambda *_: None)
+            assert (done := cluster("up", self.machines.folder, "--only", "lab")).code == 0, done
         self.run("node", "replace", node, "--yes")
         assert self.stack.on(node, "cat /etc/machine-id") != before
         self.settle()
@@ -130,6 +134,28 @@ class Lab:
 def running(example: Example, folder: Path) -> Iterator[Lab]:
     """Set up an example in a directory, and remove its lab at the end."""
     shutil.copytree(FOLDER / "files", folder / "files", dirs_exist_ok=True)
-    with running_lab(folder, example.path.read_text() + OBJECTIVES) as stack:
+    text, machines = example.path.read_text() + OBJECTIVES, None
+    with ExitStack() as labs:
+        if not example.topology.traits.creates_nodes:
+            machines = labs.enter_context(new_machines(example, folder))
+            text += f"ssh: {{user: admin, key: {machines.workspace.paths.operator_key}}}\n"
+            (folder / "topology.yml").write_text(text)
+            stack = Stack(folder, cluster("up", folder, "--yes", "-o", "json", timeout=TIMEOUT))
+            stack.lab = machines.lab
+            assert stack.first.code == 0, stack.first
+        else:
+            stack = labs.enter_context(running_lab(folder, text))
         report(f"{example.name}: first `up`", stack.first.seconds, "s")
-        yield Lab(example, stack)
+        yield Lab(example, stack, machines)
+
+
+def new_machines(example: Example, folder: Path) -> AbstractContextManager[Stack]:
+    """Return a lab without services, whose nodes have the names and addresses of the example's machines."""
+    topology = example.topology
+    sections = {
+        "name": f"{topology.name}-hosts",
+        "provider": "podman",
+        "network": {"subnet": str(topology.network.subnet)},
+        "nodes": {name: {"address": str(node.address)} for name, node in topology.nodes.items()},
+    }
+    return running_lab(folder.with_name(f"{folder.name}-hosts"), yaml.safe_dump(sections), "--only", "lab")

@@ -64,7 +64,7 @@ def test_its_first_node_is_replaced(lab: Lab, subject: Subject) -> None:
     assert_data_is_kept(lab, subject)
 
 
-def test_its_data_is_restored_from_a_backup(lab: Lab, subject: Subject) -> None:
+def test_a_backup_is_restored_and_the_restore_is_undone(lab: Lab, subject: Subject) -> None:
     if not subject.backed_up:
         pytest.skip("the example has no backup of it" if subject.replicated else "it declares no replicated data")
     for group in subject.backed_up:
@@ -78,7 +78,12 @@ def test_its_data_is_restored_from_a_backup(lab: Lab, subject: Subject) -> None:
         lab.run("restore", group.name, "--backup", backup, "--to", "cluster", "--yes")
         lab.expect(data, "saved-value")
         lab.settle()
+        lab.run("restore", group.name, "--undo", "--yes")
+        lab.expect(data, "damaged-value")
+        lab.run("restore", group.name, "--delete-previous", "--yes")
+        lab.settle()
         lab.write(data, "later-value")
+    lab.assert_up_changes_nothing()
 
 
 def is_removable(unit: str, subject: Subject) -> bool:
