@@ -94,7 +94,8 @@ class CoordinationData(Data):
             *(f"ssl.keyStore.location={own}/combined.pem", f"ssl.trustStore.location={authority}"),
         )
         flags = " ".join(f"-Dzookeeper.{item}" for item in properties)
-        shell = f"CLIENT_JVMFLAGS='{flags}' /usr/share/zookeeper/bin/zkCli.sh -server {node}:2281"
+        # Debian's zkCli.sh does not load the libraries for TLS.
+        shell = f"java -cp '/usr/share/java/*' {flags} org.apache.zookeeper.ZooKeeperMain -server {node}:2281"
         return self.stack.on(node, f"printf '%s\\n' 'addauth digest {login}' '{zookeeper}' quit | {shell}")
 
 
