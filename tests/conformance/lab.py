@@ -52,9 +52,9 @@ class Lab:
         if key not in self._results:
             try:
                 self._results[key] = action()
-            except AssertionError as error:
+            except Exception as error:
                 self._results[key] = error
-        if isinstance(result := self._results[key], AssertionError):
+        if isinstance(result := self._results[key], Exception):
             raise result
         return result
 

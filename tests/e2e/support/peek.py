@@ -60,6 +60,6 @@ class NodeExecutor:
 
     def _inspect(self, node: str) -> bool:
         argv = self.lab.engine.argv("inspect", "--format", "{{.State.Pid}} {{.Id}}", f"{self.lab.name}-{node}")
-        output = subprocess.run(argv, capture_output=True, text=True, check=False, timeout=30).stdout.split()
+        output = subprocess.run(argv, capture_output=True, text=True, check=False, timeout=300).stdout.split()
         self._containers[node] = (output[0], output[1]) if len(output) == 2 and output[0] != "0" else ("", "")
         return self._is_up(node)
