@@ -1,5 +1,6 @@
 """Run each step for each service of an example. Only one lab exists at a time."""
 
+import sys
 from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
@@ -7,10 +8,13 @@ from pathlib import Path
 import pytest
 
 from tests.e2e.conftest import lab_folder, no_abandoned_labs, own_places, pytest_runtest_logreport  # noqa: F401
+from tests.paths import ROOT
 
 from .examples import Example, examples
 from .lab import Lab, running
 from .subject import Subject
+
+sys.path.append(str(ROOT / "cluster_cli/collections"))  # makes the collection importable as `ansible_collections`
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -38,6 +38,7 @@ class Lab:
     stack: Stack
     machines: Stack | None = None  # the containers that act as existing machines, if the example has such
     drills: list[dict[str, Any]] = field(default_factory=list)  # the results so far
+    values: dict[str, str] = field(default_factory=dict)  # the last value of each group with data
     _results: dict[str, Any] = field(default_factory=dict)
 
     def run(self, *args: str) -> Done:
@@ -78,6 +79,7 @@ class Lab:
 
     def expect(self, data: Data, value: str) -> None:
         """Wait until each node of a group has a value."""
+        self.values[data.name] = value
         for node in data.members.nodes:
             description = f"{node} to have the value `{value}` of {data.members.title}"
             wait_for(description, lambda node=node: value in data.read(node), SETTLE_SECONDS, every=1)
@@ -122,12 +124,15 @@ class Lab:
         self.assert_up_changes_nothing()
 
     def remove_services(self) -> None:
-        """Take the sections of all services out of the topology, and apply it."""
+        """Take the sections of all services out of the topology, and apply it.
+
+        Verification would report the ports of the servers that continue as undeclared.
+        """
         self.settle()
         path = self.stack.folder / "topology.yml"
         sections = yaml.safe_load(path.read_text())
         path.write_text(yaml.safe_dump({key: sections[key] for key in MACHINE_SECTIONS if key in sections}))
-        self.run("up", "--yes")
+        self.run("up", "--yes", "--no-verify")
 
 
 @contextmanager

@@ -1,10 +1,12 @@
 """The steps that every service must pass, in the order in which they run in the lab of an example."""
 
+import re
 from functools import partial
 
 import pytest
+from ansible_collections.cluster.core.plugins.module_utils.units import SYSTEM_SERVICES
 
-from cluster_node.preparation.node import REMOVABLE_UNITS
+from tests.e2e.support.command import wait_for
 
 from .lab import Lab
 from .subject import Subject
@@ -86,23 +88,49 @@ def test_a_backup_is_restored_and_the_restore_is_undone(lab: Lab, subject: Subje
     lab.assert_up_changes_nothing()
 
 
-def is_removable(unit: str, subject: Subject) -> bool:
-    """Return whether a unit is declared to stop on a node that no longer has the service."""
-    name, at, _instance = unit.partition("@")
-    return name + at in (*REMOVABLE_UNITS, *subject.service.stop_if_removed)
+def continuing_units(lab: Lab, subject: Subject, node: str) -> set[str]:
+    """Return the units of a service that continue on a node without the service's section.
+
+    These are the units that the smaller topology still allows, those of the operating system, and those of a
+    service that has replicas and declares no `stop_if_removed`.
+    """
+    if (
+        any(node in group.nodes for group in subject.members if subject.replicated)
+        and not subject.service.stop_if_removed
+    ):
+        return subject.units(node)
+    allowed = lab.stack.workspace.inventory.host(node).vars["base_units"]
+    return {
+        unit for unit in subject.units(node) if unit in allowed or re.fullmatch(SYSTEM_SERVICES, f"{unit}.service")
+    }
 
 
-def test_it_is_removed_and_its_data_stays(lab: Lab, subject: Subject) -> None:
-    """Each unit stops, unless the topology still allows it, or it serves data and is not declared to stop."""
+def test_it_stops_when_it_is_removed(lab: Lab, subject: Subject) -> None:
     lab.once("remove", lab.remove_services)
-    inventory, wrong = lab.stack.workspace.inventory, []
+    listeners = list(subject.service.listeners(subject.topology))
     for node in subject.roles:
-        for unit in sorted(subject.units(node)):
-            state = lab.stack.on(node, f"systemctl is-active {unit}; systemctl is-enabled {unit}; true").split()
-            keeps_serving = subject.replicated and not subject.service.stop_if_removed
-            stays = unit in inventory.host(node).vars["base_units"] or (
-                keeps_serving and not is_removable(unit, subject)
-            )
-            if (state[0] != "active") if stays else (state[0] != "inactive" or "enabled" in state):
-                wrong.append(f"{unit} on {node} is {' and '.join(state)}")
-    assert wrong == []
+        continuing = continuing_units(lab, subject, node)
+        for unit in continuing:
+            lab.stack.on(node, f"systemctl is-active {unit}")
+        for unit in subject.units(node) - continuing:
+            wait_for(f"{unit} to be stopped and disabled on {node}", partial(is_off, lab, node, unit), 60, every=1)
+        for listener in () if continuing else (item for item in listeners if item.node == node):
+            sockets = lab.stack.on(node, f"ss -Hlnp --{listener.protocol} sport = :{listener.port}")
+            assert not (listener.is_managed and listener.process in sockets), f"{node}: {sockets}"
+
+
+def is_off(lab: Lab, node: str, unit: str) -> bool:
+    """Return whether a unit does not run, and would not start at the next boot."""
+    state = lab.stack.on(node, f"systemctl is-active {unit}; systemctl is-enabled {unit}; true").split()
+    return state[0] == "inactive" and "enabled" not in state
+
+
+def test_its_data_stays_when_it_is_removed(lab: Lab, subject: Subject) -> None:
+    if not subject.replicated:
+        pytest.skip("it declares no members with replicas")
+    lab.once("remove", lab.remove_services)
+    folders = " ".join(subject.service.data_folders)
+    for group in subject.replicated:
+        for node in group.nodes:
+            files = lab.stack.on(node, f"grep -rlsF {lab.values[group.name]} {folders} /dev/null; true")
+            assert files, f"{node} no longer has the data of {group.title} in {folders}"
