@@ -17,6 +17,17 @@ class Exit(IntEnum):
     INTERRUPTED = 130
 
 
+EXIT_CODE_TEXTS = {
+    0: "done",
+    3: "changes pending",
+    4: "nodes unreachable",
+    5: "verification failed",
+    6: "nothing was changed: services are in use",
+    75: "lock unavailable or lost",
+    130: "interrupted",
+}
+
+
 class ClusterError(Exception):
     """An error that the user can fix. Its message says what failed, where, why, and what to do next.
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any, Literal
 
 TaskStatus = Literal["ok", "changed", "failed", "unreachable", "skipped"]
+Detail = Literal["quiet", "waits", "verbose"] | None  # how much of a run is shown
 
 
 @dataclass(frozen=True)
@@ -131,6 +132,20 @@ class RunEnded:
 
 
 @dataclass(frozen=True)
+class RunPlanned:
+    """A run is about to start. This event has what a progress display needs beyond the run's own events.
+
+    Attributes:
+        estimate: The seconds that each stage took in a past run.
+        stage_nodes: The nodes of each stage, if they are known.
+    """
+
+    estimate: Mapping[str, float]
+    stage_nodes: Mapping[str, Sequence[str]]
+    detail: Detail
+
+
+@dataclass(frozen=True)
 class TimingRow:
     """A row of the timing table, which shows how long a run's stages and slowest tasks took.
 
@@ -199,6 +214,13 @@ class StepFailed:
 
 
 @dataclass(frozen=True)
+class ServiceChanged:
+    """An operation on several services is done with one of them. `document` is that service's JSON result."""
+
+    document: Mapping[str, Any]
+
+
+@dataclass(frozen=True)
 class TopologyEdited:
     """An operation changes these lines of the topology file, or would change them in a dry run."""
 
@@ -230,7 +252,18 @@ class Uninstalled:
 
 
 Event = RunStarted | StageStarted | Step | TaskStarted | TaskEnded | StageEnded | TestEnded | RunEnded
-OperationEvent = Event | Notice | NodeStep | NodeWait | StepFailed | TopologyEdited | TopologyApplied | Uninstalled
+OperationEvent = (
+    Event
+    | RunPlanned
+    | Notice
+    | NodeStep
+    | NodeWait
+    | StepFailed
+    | ServiceChanged
+    | TopologyEdited
+    | TopologyApplied
+    | Uninstalled
+)
 Listener = Callable[[Event], None]
 
 

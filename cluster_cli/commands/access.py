@@ -116,7 +116,7 @@ def parse_lifetime(text: str) -> int:
 @click.argument("what")
 @plain_option
 @click.pass_context
-def revoke(context: click.Context, cluster: Path, what: str, plain: bool) -> None:
+def revoke(context: click.Context, cluster: Path, what: str) -> None:
     """Revoke SSH certificates. WHAT is the ID of a certificate, or the name of an operator or a node.
 
     If you name an operator, all of that operator's valid certificates are
@@ -142,7 +142,7 @@ def revoke(context: click.Context, cluster: Path, what: str, plain: bool) -> Non
     workspace = Workspace.open(cluster)
     entries = grants.entries_to_revoke(workspace, what)
     print_entries(entries, what)
-    run, outcome = apply(workspace, entries, plain=plain)
+    run, outcome = apply(workspace, entries)
     show_errors(collect_errors(outcome, run.folder, short_path(workspace)))
     context.exit(int(outcome.code))
 

@@ -27,7 +27,7 @@ def command() -> None:
 @cluster_option
 @plain_option
 @output_option
-def run(cluster: Path, database: str | None, full: bool, plain: bool, output: str) -> None:
+def run(cluster: Path, database: str | None, full: bool, output: str) -> None:
     """Make a backup of NAME on every backup node (`backup.nodes` in the topology).
 
     NAME is a database, a cache, an entry under `backup.files`, or the word
@@ -44,7 +44,7 @@ def run(cluster: Path, database: str | None, full: bool, plain: bool, output: st
     from cluster_cli.render.workspace import Workspace
 
     steps = ["full" if full else "incremental"]
-    result = run_all(Workspace.open(cluster), "backup-run", database, steps, plain=plain)
+    result = run_all(Workspace.open(cluster), "backup-run", database, steps)
     click.echo(result.as_json() if output == "json" else "\n".join(stored_lines(result.rows)))
 
 
@@ -53,7 +53,7 @@ def run(cluster: Path, database: str | None, full: bool, plain: bool, output: st
 @cluster_option
 @plain_option
 @output_option
-def verify(cluster: Path, database: str | None, plain: bool, output: str) -> None:
+def verify(cluster: Path, database: str | None, output: str) -> None:
     """Test the backups of DATABASE, or of all databases, on all backup nodes.
 
     The command reads and verifies all data in the backup repository. Then it
@@ -65,7 +65,7 @@ def verify(cluster: Path, database: str | None, plain: bool, output: str) -> Non
     from cluster_cli.operations.backups.runs import run_all
     from cluster_cli.render.workspace import Workspace
 
-    result = run_all(Workspace.open(cluster), "backup-verify", database, ["verify", "prove"], plain=plain)
+    result = run_all(Workspace.open(cluster), "backup-verify", database, ["verify", "prove"])
     if output == "json":
         click.echo(result.as_json())
 
@@ -108,7 +108,6 @@ def dump(
     into: Path,
     node: str | None,
     rate: float | None,
-    plain: bool,
     output: str,
 ) -> None:
     """Dump the rows, views, routines, events and triggers of DATABASE to a file.
@@ -131,7 +130,7 @@ def dump(
     from cluster_cli.operations.backups.dump import dump as make
     from cluster_cli.render.workspace import Workspace
 
-    result = make(Workspace.open(cluster), DumpRequest(database, into, schemas, tables, node, rate, plain))
+    result = make(Workspace.open(cluster), DumpRequest(database, into, schemas, tables, node, rate))
     if output == "json":
         click.echo(result.as_json())
     else:

@@ -55,7 +55,6 @@ def command(
     clients_on: str | None,
     force: bool,
     yes: bool,
-    plain: bool,
     output: str,
 ) -> None:
     """Measure the throughput, latency and failed requests of TARGET under load. Without TARGET, list the targets.
@@ -105,7 +104,7 @@ def command(
     confirm_action(workspace, targets.confirmation_warning(target, only_load=only_load), force=False, yes=yes)
     arguments = {"target": name, "seconds": seconds, "connections": connections}
     stages = [NORMAL] if only_load or not target.balancer else [NORMAL, RELOAD, DRAIN]
-    with record_run(workspace, "bench", stages, arguments=arguments, plain=plain) as run:
+    with record_run(workspace, "bench", stages, arguments=arguments) as run:
         document = bench(run, target, settings)
     if output == "json":
         click.echo(json.dumps(document, indent=1))

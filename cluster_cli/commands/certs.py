@@ -83,7 +83,6 @@ def renew(
     cluster: Path,
     nodes: tuple[str, ...],
     force: bool,
-    plain: bool,
     output: str,
     names: tuple[str, ...],
 ) -> None:
@@ -112,7 +111,7 @@ def renew(
     refuse_unknown_certificates(workspace.inventory, nodes, names)
     stage_names = [CONTACT, *(stage.name for stage in certificate_stages(workspace)), VERIFY]
     arguments = {"nodes": nodes, "names": names, "force": force}
-    with record_run(workspace, "certs-renew", stage_names, arguments=arguments, plain=plain) as run:
+    with record_run(workspace, "certs-renew", stage_names, arguments=arguments) as run:
         outcome = renew_them(run, nodes=nodes, names=names, force=force or bool(names))
         run.code = outcome.code
     summary = report_outcome(workspace, run.folder, outcome)

@@ -1,5 +1,6 @@
 """Define the options that all database commands share, and the function that runs these commands."""
 
+import json
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
@@ -32,7 +33,6 @@ def run_operation(
     cluster: Path,
     dry: bool,
     yes: bool,
-    plain: bool,
     output: str,
 ) -> None:
     """Run a database command, and print the result as JSON if requested."""
@@ -41,6 +41,6 @@ def run_operation(
     from cluster_cli.render.workspace import Workspace
 
     target = find_target(Workspace.open(cluster), verb, database, options.get("node"), options.get("to"))
-    result = run_operation(target, Request(verb, options, yes=yes, dry=dry, plain=plain))
+    result = run_operation(target, Request(verb, options, yes=yes, dry=dry))
     if output == "json":
-        click.echo(result.as_json(verb))
+        click.echo(json.dumps(result.document(verb), indent=1))

@@ -1,5 +1,6 @@
 """Define `cluster db`, which opens an SQL shell, blocks writes, pauses replication or replaces a node."""
 
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -121,4 +122,4 @@ def shell(context: click.Context, cluster: Path, node: str | None, database: str
     """
     from cluster_cli.control.database.shell import open_shell
 
-    context.exit(open_shell(cluster, database, node))
+    context.exit(open_shell(cluster, database, node, is_terminal=sys.stdin.isatty()))

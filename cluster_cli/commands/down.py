@@ -8,7 +8,7 @@ import click
 from cluster_cli.commands.options import cluster_argument, detail_option, plain_option, yes_option
 
 if TYPE_CHECKING:
-    from cluster_cli.runs.progress import Detail
+    from cluster_cli.base.events import Detail
 
 
 @click.command(short_help="Remove a lab, or uninstall from existing machines.")
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 @plain_option
 @detail_option
 @click.pass_context
-def command(context: click.Context, cluster: Path, yes: bool, plain: bool, detail: "Detail") -> None:
+def command(context: click.Context, cluster: Path, yes: bool, detail: "Detail") -> None:
     """Remove what `cluster up` created. You must type the cluster's name to confirm.
 
     In a lab (a cluster of containers on this machine), the command removes
@@ -53,7 +53,7 @@ def command(context: click.Context, cluster: Path, yes: bool, plain: bool, detai
         return
     confirm_name(workspace.topology.name, "this stops the services and removes what was installed", yes)
     steps = [CONTACT, "remove"]
-    with record_run(workspace, "down", steps, arguments={}, plain=plain, detail=detail, skip_secrets=True) as run:
+    with record_run(workspace, "down", steps, arguments={}, detail=detail, skip_secrets=True) as run:
         outcome, undone = remove_from_machines(run)
         run.code = outcome.code
     for node_result in undone:

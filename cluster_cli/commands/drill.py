@@ -78,7 +78,6 @@ def command(
     clients_on: str | None,
     force: bool,
     yes: bool,
-    plain: bool,
     output: str,
 ) -> None:
     """Run a drill: inject a fault, and measure what clients notice. Without DRILL, list all drills.
@@ -152,7 +151,7 @@ def command(
     stages = [drill.name for drill in selected]
     description = stages[0] if len(stages) == 1 else f"{len(stages)} drills"
     arguments = {"drill": description, "seed": seed, "seconds": duration}
-    with record_run(workspace, "drill", stages, arguments=arguments, plain=plain) as run:
+    with record_run(workspace, "drill", stages, arguments=arguments) as run:
         document = run_all(run, selected, settings, seed=seed, force=force)
     if output == "json":
         click.echo(json.dumps(document, indent=1))

@@ -8,7 +8,7 @@ import click
 from cluster_cli.commands.options import cluster_argument, detail_option, output_option, plain_option
 
 if TYPE_CHECKING:
-    from cluster_cli.runs.progress import Detail
+    from cluster_cli.base.events import Detail
 
 
 @click.group(name="lab", short_help="Stop a lab and start it again, with its data.")
@@ -45,7 +45,7 @@ def stop(cluster: Path) -> None:
 @detail_option
 @output_option
 @click.pass_context
-def start(context: click.Context, cluster: Path, plain: bool, detail: "Detail", output: str) -> None:
+def start(context: click.Context, cluster: Path, detail: "Detail", output: str) -> None:
     """Start a stopped lab, and test every node.
 
     The command runs `cluster up`, which starts the nodes, and restarts each
@@ -58,4 +58,4 @@ def start(context: click.Context, cluster: Path, plain: bool, detail: "Detail", 
     from cluster_cli.render.workspace import Workspace
 
     existing_lab(Workspace.open(cluster))
-    context.invoke(up.command, cluster=cluster, plain=plain, detail=detail, output=output)
+    context.invoke(up.command, cluster=cluster, detail=detail, output=output)

@@ -32,6 +32,7 @@ class Session:
 
     json: bool = False
     debug: bool = False
+    plain: bool = False
     cluster: str = ""
 
 
@@ -106,6 +107,7 @@ def cluster(context: click.Context, debug: bool) -> None:
 
     context.obj.debug = debug
     terminal = Terminal(context.obj)
+    context.call_on_close(terminal.close_display)  # for a run that could not report its end
     context.with_resource(called_by(Caller(terminal, terminal.ask, context.meta[COMMAND_KEY])))
 
 

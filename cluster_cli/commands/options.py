@@ -164,6 +164,11 @@ def store_format(context: click.Context, _parameter: click.Parameter, value: str
     return value
 
 
+def store_plain(context: click.Context, _parameter: click.Parameter, value: bool) -> None:
+    """Tell the progress display whether to write plain lines."""
+    context.find_root().obj.plain = value
+
+
 def pass_to_subcommands(context: click.Context, cluster: str | None, output: str) -> None:
     """Pass the options of a command group to its subcommands. If no subcommand was given, run `list`."""
     group = context.command
@@ -251,7 +256,13 @@ full_option = click.option(
     help="Run every Ansible role on every node. By default, a role is skipped on a node if the role's settings "
     "and the node's state are unchanged since the last successful `cluster up`.",
 )
-plain_option = click.option("--plain", is_flag=True, help="Show progress as plain lines, even on a terminal.")
+plain_option = click.option(
+    "--plain",
+    is_flag=True,
+    expose_value=False,
+    callback=store_plain,
+    help="Show progress as plain lines, even on a terminal.",
+)
 yes_option = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
 
 

@@ -18,7 +18,7 @@ from cluster_cli.commands.options import (
 )
 
 if TYPE_CHECKING:
-    from cluster_cli.runs.progress import Detail
+    from cluster_cli.base.events import Detail
 
 
 @click.command(short_help="Show what `up` would change, without changing anything.")
@@ -45,7 +45,6 @@ def command(
     only: tuple[str, ...],
     diff: bool,
     full: bool,
-    plain: bool,
     detail: "Detail",
     output: str,
 ) -> None:
@@ -93,7 +92,7 @@ def command(
     names = [stage.name for stage in selected_stages(set(workspace.render().groups()), only, workspace.stages)]
     run_stages = planning.plan_stage_names(names, lab=workspace.topology.traits.creates_nodes)
     arguments = {"nodes": nodes, "only": only}
-    with record_run(workspace, "plan", run_stages, arguments=arguments, plain=plain, detail=detail) as run:
+    with record_run(workspace, "plan", run_stages, arguments=arguments, detail=detail) as run:
         plan = planning.compute_plan(run, only=only, nodes=nodes, full=full)
         run.code = plan.outcome.code
         if run.code == Exit.OK and plan.changes:

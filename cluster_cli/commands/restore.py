@@ -1,7 +1,8 @@
 """Define the command `cluster restore`."""
 
+from collections.abc import Collection
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, Literal
 
 import click
 
@@ -10,7 +11,7 @@ from cluster_cli.commands.options import RenamedOption, cluster_option, output_o
 
 if TYPE_CHECKING:
     from cluster_cli.control.backup_nodes import Selection
-    from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult
+    from cluster_cli.operations.backups.restoring import RestoreRequest
     from cluster_cli.render.workspace import Workspace
 
 
@@ -80,23 +81,14 @@ if TYPE_CHECKING:
 @output_option
 def command(
     cluster: Path,
-    database: str | None,
-    to: str | None,
-    at: str | None,
-    backup: str | None,
-    pattern: str | None,
-    since: str | None,
-    table: str | None,
-    folder: Path | None,
+    to: Literal["scratch", "cluster"] | None,
     node: str | None,
     source: str | None,
     discard: bool,
     undo: bool,
     delete_previous: bool,
-    dry: bool,
-    yes: bool,
-    plain: bool,
     output: str,
+    **options: Any,
 ) -> None:
     """Restore a database to a point in time, either as a copy on a backup node or in place of the
     running database. The command also restores files, caches, the topology and the secrets.
@@ -155,57 +147,33 @@ def command(
     cluster restore uploads --to cluster                         files under backup.files.uploads
     cluster restore cluster --into shop-as-it-was                topology and secrets
     """
+    from cluster_cli.commands.show import restored
     from cluster_cli.control.backup_nodes import resolve_selection
-    from cluster_cli.operations.backups.restoring import RestoreRequest
+    from cluster_cli.operations.backups.restore import restore_database, restore_files, restore_node
+    from cluster_cli.operations.backups.restoring import Action, RestoreRequest
     from cluster_cli.render.workspace import Workspace
 
-    if dry and (undo or delete_previous or discard):
+    flags: dict[Action, bool] = {"discard": discard, "undo": undo, "delete_previous": delete_previous}
+    if options["dry"] and any(flags.values()):
         raise click.UsageError("--dry-run cannot be used with --undo, --delete-previous or --discard")
+    actions: list[Action] = [action for action, given in flags.items() if given]
+    actions += [to] if to else []
     workspace = Workspace.open(cluster)
-    target, source = target_and_source(workspace, database, node, source)
-    request = RestoreRequest(database, at, backup, source, dry=dry, plain=plain, target=target)
-    names = resolve_selection(workspace, database)
+    target, source = target_and_source(workspace, options["database"], node, source)
+    request = RestoreRequest(**options, node=source, target=target, action=actions[0] if actions else "scratch")
+    selection = resolve_selection(workspace, request.database)
     if target:
-        if any((at, to, pattern, since, table, folder, discard, undo and delete_previous)):
-            raise click.UsageError("--node can only be combined with --backup, --undo or --delete-previous")
-        run_node_restore(workspace, request, yes=yes, undo=undo, delete_previous=delete_previous, output=output)
-        return
-    if folder or (database and not names.databases):
-        if any((at, pattern, table, discard)):
-            raise click.UsageError(
-                "files cannot be restored to a point in time; choose a backup with --backup (default: the latest)"
-            )
-        result = restore_files(
-            workspace, request, names, to, folder, yes=yes, undo=undo, delete_previous=delete_previous
-        )
-        click.echo(result.as_json() if output == "json" else describe_restored_files(result))
-        return
-    if table and to:
-        raise click.UsageError("--table restores a copy next to the existing table; remove --to")
-    search_only = pattern and dry and not (to or table)
-    if sum(map(bool, (to or discard, undo, delete_previous, table, search_only))) != 1:
-        raise click.UsageError(
-            "use one of: --to scratch, --to cluster, --node NODE, --table, --discard, --undo, --delete-previous"
-        )
-    result = run_restore(
-        workspace,
-        request,
-        to,
-        (pattern, since),
-        table,
-        yes=yes,
-        discard=discard,
-        undo=undo,
-        delete_previous=delete_previous,
-    )
-    if output == "json":
-        click.echo(result.as_json())
-    elif not dry:
-        from cluster_cli.services.database.sql import CLIENT_COMMANDS
-
-        client = CLIENT_COMMANDS[workspace.topology.databases[result.database].engine]
-        for line in result_lines(result, to, client, quiet=discard or delete_previous, undo=undo):
-            click.echo(line, err=line.startswith("next:"))
+        check_node_options(request, actions)
+        operation, describe = restore_node, restored.node_lines
+    elif request.folder or (request.database and not selection.databases):
+        check_file_options(request, actions, selection)
+        operation, describe = restore_files, restored.file_lines
+    else:
+        check_database_options(request, actions)
+        operation, describe = restore_database, restored.database_lines
+    result = operation(workspace, request)
+    for line in [result.as_json()] if output == "json" else describe(workspace, request, result):
+        click.echo(line, err=line.startswith("next:"))
 
 
 def target_and_source(
@@ -227,129 +195,40 @@ def target_and_source(
     return None, node
 
 
-def run_node_restore(
-    workspace: "Workspace", request: "RestoreRequest", *, yes: bool, undo: bool, delete_previous: bool, output: str
-) -> None:
-    """Restore one node, undo its restore, or delete its previous data. Then print the result."""
-    from cluster_cli.operations.backups import one_node
-    from cluster_cli.render.workspace import command_line
+def check_node_options(request: "RestoreRequest", actions: Collection[str]) -> None:
+    """Raise UsageError for options that the restore of one node does not have."""
+    others = (request.at, request.pattern, request.since, request.table, request.folder)
+    if any(others) or len(actions) > 1 or {*actions} - {"undo", "delete_previous"}:
+        raise click.UsageError("--node can only be combined with --backup, --undo or --delete-previous")
 
-    operation = one_node.undo if undo else one_node.delete_previous if delete_previous else one_node.restore_node
-    result = operation(workspace, request, yes)
-    delete = command_line(workspace, f"restore {result.database} --node {request.target} --delete-previous")
-    if output == "json":
-        click.echo(result.as_json())
-    elif undo:
-        click.echo(f"{request.target} has its previous data again")
-        click.echo(f"next: {delete}", err=True)
-    elif not delete_previous and not result.dry:
-        click.echo(
-            f"{request.target} was restored from {result.node} to {result.result['to']}, and is in use again"
+
+def check_file_options(request: "RestoreRequest", actions: Collection[str], selection: "Selection") -> None:
+    """Raise UsageError unless the options name one set of files, and one thing to do with it."""
+    if any((request.at, request.pattern, request.table, "discard" in actions)):
+        raise click.UsageError(
+            "files cannot be restored to a point in time; choose a backup with --backup (default: the latest)"
         )
-        click.echo(f"next: check the node, then: {delete}; to go back, use --undo instead", err=True)
-
-
-def restore_files(
-    workspace: "Workspace",
-    request: "RestoreRequest",
-    selection: "Selection",
-    to: str | None,
-    folder: Path | None,
-    *,
-    yes: bool,
-    undo: bool,
-    delete_previous: bool,
-) -> "RestoreResult":
-    """Restore files that were backed up from nodes, or restore the topology and the secrets."""
-    from cluster_cli.operations.backups import filesets, own_files
-
-    if selection.own_files and folder and request.database and not (to or undo or delete_previous):
-        return own_files.restore_into(workspace, request, folder)
+    if selection.own_files and request.folder and request.database and not actions:
+        return
     if (
         len(selection.sets) != 1
         or selection.databases
-        or sum(map(bool, (folder, to == "cluster", undo, delete_previous))) != 1
+        or bool(request.folder) + len({*actions} - {"scratch"}) != 1
     ):
         usage = "cluster restore NAME --into DIRECTORY, --to cluster, --undo or --delete-previous"
         raise click.UsageError(
             f"to restore files from nodes, use: {usage}; to restore the topology and secrets, use --into DIRECTORY"
         )
-    name = selection.sets[0]
-    if folder:
-        return filesets.restore_into(workspace, name, request, folder)
-    operation = (
-        filesets.undo if undo else filesets.delete_previous if delete_previous else filesets.restore_in_place
-    )
-    return operation(workspace, name, request, yes)
 
 
-def describe_restored_files(restored: "RestoreResult") -> str:
-    """Return a line that says which files were restored, and to where."""
-    details, verb = restored.result, "would be restored" if restored.dry else "restored"
-    if "files" in details:
-        file_names = ", ".join(details["files"])
-        return f"{file_names} and the secrets from backup {details['id']}: {verb} to {details['into']}"
-    if "into" in details:
-        return f"{', '.join(details['copies'].values())}: {verb} to {details['into']}"
-    if "copies" in details:
-        note = f"\nnext: {details['note']}" if "note" in details else ""
-        return f"{', '.join(details['copies'].values())}: {verb} on {', '.join(details['nodes'])}{note}"
-    return f"done on {', '.join(details['nodes'])}"
-
-
-def run_restore(
-    workspace: "Workspace",
-    request: "RestoreRequest",
-    to: str | None,
-    search: tuple[str | None, str | None],
-    table: str | None,
-    *,
-    yes: bool,
-    discard: bool,
-    undo: bool,
-    delete_previous: bool,
-) -> "RestoreResult":
-    """Run the selected operation: restore, discard the separate instance, undo, or delete the previous data."""
-    from cluster_cli.operations.backups import in_place, one_table, restoring, statement_search
-
-    # When continuing an in-place restore, do not search for the --before-query statement again. That statement is
-    # in a binary log from before the restore. The search does not read those logs, so it would fail.
-    if search[0] and not (to == "cluster" and in_place.has_unfinished_restore(workspace, request)):
-        search_result = statement_search.find_statement(workspace, request, search[0], search[1])
-        if isinstance(search_result, restoring.RestoreResult):
-            return search_result
-        request = search_result
-    if discard:
-        return restoring.discard(workspace, request)
-    if table:
-        return one_table.restore_table(workspace, request, table)
-    if to == "cluster" or undo or delete_previous:
-        operation = (
-            in_place.undo if undo else in_place.delete_previous if delete_previous else in_place.replace_data
+def check_database_options(request: "RestoreRequest", actions: Collection[str]) -> None:
+    """Raise UsageError unless the options name one thing to do with a database."""
+    has_destination = bool({*actions} & {"scratch", "cluster"})
+    if request.table and has_destination:
+        raise click.UsageError("--table restores a copy next to the existing table; remove --to")
+    search_only = request.pattern and request.dry and not (has_destination or request.table)
+    choices = (has_destination or "discard" in actions, "undo" in actions, "delete_previous" in actions)
+    if sum(map(bool, (*choices, request.table, search_only))) != 1:
+        raise click.UsageError(
+            "use one of: --to scratch, --to cluster, --node NODE, --table, --discard, --undo, --delete-previous"
         )
-        return operation(workspace, request, yes)
-    return restoring.restore(workspace, request)
-
-
-def result_lines(
-    restored: "RestoreResult", to: str | None, client: str, *, quiet: bool, undo: bool
-) -> tuple[str, ...]:
-    """Return the lines to print at the end: the result and the next step."""
-    if quiet:
-        return ()
-    if undo:
-        return (f"{restored.database} has its previous data again",)
-    if "table" in restored.result:
-        return (f"{restored.result['table']} has {restored.result['rows']} rows, as of {restored.result['to']}",)
-    if to == "cluster":
-        return (
-            f"{restored.database} was restored to {restored.result['to']}",
-            f"next: check the data, then: cluster restore {restored.database} --delete-previous; "
-            "to go back, use --undo instead",
-        )
-    socket = restored.result["socket"]
-    return (
-        f"{restored.database} was restored to a separate instance on backup node {restored.node} "
-        f"in {restored.result['seconds']:.1f} s",
-        f"next: cluster exec -n {restored.node} -- {client} --socket={socket} -e ...",
-    )

@@ -91,7 +91,7 @@ def show(cluster: Path, name: str) -> None:
 )
 @plain_option
 @click.pass_context
-def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, plain: bool) -> None:
+def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool) -> None:
     """Change the secret NAME in three steps. Each step runs on all nodes that use the secret.
 
     First, the nodes accept the new value as well as the old value. Second,
@@ -120,7 +120,7 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool, pla
     continue_command = f"cluster secrets rotate {name} -C {short_path(workspace)}"
     while step:
         click.echo(f"{name}: {rotation.STEP_DESCRIPTIONS[step]}", err=True)
-        code = rotate_step(workspace, declaration, step, plain=plain, debug=context.find_root().obj.debug)
+        code = rotate_step(workspace, declaration, step, debug=context.find_root().obj.debug)
         if code != Exit.OK:
             click.echo(f"next: the rotation stopped at this step; continue with: {continue_command}", err=True)
             context.exit(int(code))

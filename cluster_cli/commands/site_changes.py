@@ -1,7 +1,7 @@
 """Define the subcommands `switch`, `promote`, `rejoin` and `writes` of `cluster site`."""
 
 import json
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -188,55 +188,10 @@ def show_saved_files(live: "LiveShare", output: str) -> None:
 
 
 def run_on_sites(
-    verb: "SiteVerb",
-    site: str,
-    options: Mapping[str, Any],
-    *,
-    cluster: Path,
-    output: str,
-    **rest: bool,
+    verb: "SiteVerb", site: str, options: Mapping[str, Any], *, cluster: Path, dry: bool, yes: bool, **_: str
 ) -> None:
-    """Run a command on each database, share and cache that `site` names. JSON output has one document for each."""
-    from cluster_cli.control.operation import Request, run_operation
-    from cluster_cli.control.table import find_site_targets
-    from cluster_cli.render.workspace import Workspace
+    """Run a command on each service that `site` names. With JSON output, each result is printed as an event."""
+    from cluster_cli.control.operation import Request
+    from cluster_cli.operations.site_changes import change_site
 
-    targets = {target.live.name: target for target in find_site_targets(Workspace.open(cluster), verb, site)}
-
-    def run(name: str) -> None:
-        result = run_operation(targets[name], Request(verb, options, **rest))
-        if output == "json":
-            click.echo(result.as_json(verb))
-
-    if verb == "site-promote" and len(targets) > 1:
-        run_despite_failures(targets, run)
-    else:
-        for name in targets:
-            run(name)
-
-
-def run_despite_failures(names: Collection[str], run: Callable[[str], None]) -> None:
-    """Call `run` for each name even if a call fails, so that the remaining services are still handled.
-
-    If any call failed, raise ClusterError at the end. If the user does not confirm, or if another run holds the
-    lock, stop at once.
-    """
-    from cluster_cli.base.errors import ClusterError, Exit
-
-    failures = []
-    for name in names:
-        try:
-            run(name)
-        except ClusterError as error:
-            if error.code not in (Exit.FAILED, Exit.UNREACHABLE):
-                raise
-            click.echo(f"error: {error}", err=True)
-            failures.append((name, error))
-    if failures:
-        message, first_error = f"the command failed for {', '.join(name for name, _ in failures)}", failures[0][1]
-        raise ClusterError(
-            message,
-            why="; ".join(failure.what for _, failure in failures),
-            hint=first_error.hint,
-            code=first_error.code,
-        )
+    change_site(cluster, site, Request(verb, options, yes=yes, dry=dry))

@@ -17,7 +17,7 @@ from cluster_cli.commands.options import (
 )
 
 if TYPE_CHECKING:
-    from cluster_cli.runs.progress import Detail
+    from cluster_cli.base.events import Detail
 
 
 @click.command(short_help="Create a cluster or apply changes, then test every node.")
@@ -93,7 +93,6 @@ def command(
     start_empty: tuple[str, ...],
     yes: bool,
     full: bool,
-    plain: bool,
     detail: "Detail",
     output: str,
 ) -> None:
@@ -140,7 +139,7 @@ def command(
         from cluster_cli.operations.backups.lost_cluster import RebuildRequest, rebuild_cluster
 
         sheet = saved.read_text(errors="replace") if saved else ""
-        rebuild = RebuildRequest(store, str(saved or ""), sheet, replace_services or yes, verifying, plain, detail)
+        rebuild = RebuildRequest(store, str(saved or ""), sheet, replace_services or yes, verifying, detail)
         summary = rebuild_cluster(cluster, rebuild)
     elif saved:
         raise click.UsageError("--recovery-sheet requires --restore-from")
@@ -153,7 +152,6 @@ def command(
             replace_services=replace_services or yes,
             start_empty=start_empty,
             full=full,
-            plain=plain,
             detail=detail,
             debug=context.find_root().obj.debug,
         )

@@ -16,7 +16,7 @@ from cluster_cli.commands.options import (
 )
 
 if TYPE_CHECKING:
-    from cluster_cli.runs.progress import Detail
+    from cluster_cli.base.events import Detail
 
 
 @click.command(short_help="Test that every node is healthy, without changing anything.")
@@ -45,7 +45,6 @@ def command(
     nodes: tuple[str, ...],
     roles: tuple[str, ...],
     junit: Path | None,
-    plain: bool,
     detail: "Detail",
     output: str,
 ) -> None:
@@ -82,7 +81,7 @@ def command(
             code=Exit.VERIFY_FAILED,
         )
     arguments = {"nodes": nodes, "roles": roles}
-    with record_run(workspace, "verify", [VERIFY], arguments=arguments, plain=plain, detail=detail) as run:
+    with record_run(workspace, "verify", [VERIFY], arguments=arguments, detail=detail) as run:
         outcome = Outcome(verified=verify_run(run, nodes, roles))
         run.code = outcome.code
     if junit:

@@ -1,14 +1,12 @@
 """Run a command on a service: plan, ask for confirmation, lock the cluster, plan again, and carry the plan out."""
 
-import json
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from time import monotonic
 from typing import Any
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.control.commands import Operation, Target
 from cluster_cli.control.live import Live
@@ -27,14 +25,12 @@ class Request:
         options: The keyword arguments for the command's `make_plan`.
         yes: Whether to skip the confirmation.
         dry: Whether to show the plan without carrying it out.
-        plain: Whether to show the progress as plain lines.
     """
 
     verb: str
     options: Mapping[str, Any]
     yes: bool = False
     dry: bool = False
-    plain: bool = False
 
 
 @dataclass(frozen=True)
@@ -45,14 +41,11 @@ class Result:
     plan: Plan
     seconds: float | None
 
-    def as_json(self, verb: str) -> str:
-        """Return the result as JSON for scripts (docs/reference/up-json.md)."""
+    def document(self, verb: str) -> dict[str, Any]:
+        """Return the JSON document for scripts (docs/reference/up-json.md)."""
         plan = self.plan
         row = {"node": plan.node, "will": plan.will, "stake": plan.stake, "evidence": list(plan.evidence)}
-        return json.dumps(
-            {"schema_version": 1, "verb": verb, "database": self.database, **row, "seconds": self.seconds},
-            indent=1,
-        )
+        return {"schema_version": 1, "verb": verb, "database": self.database, **row, "seconds": self.seconds}
 
 
 def run_operation(target: Target, request: Request) -> Result:
@@ -64,10 +57,9 @@ def run_operation(target: Target, request: Request) -> Result:
     live, command = target.live, target.operation
     name, workspace = live.name, live.workspace
     plan = prepare_plan(live, command, request)
-    for line in plan.evidence:
-        click.echo(line, err=True)
+    tell(*plan.evidence)
     if request.dry:
-        click.echo(f"would: {plan.will}", err=True)
+        tell(f"would: {plan.will}")
         return Result(name, plan, None)
     if plan.stake:
         confirm_name(name, plan.stake, request.yes)
@@ -76,7 +68,7 @@ def run_operation(target: Target, request: Request) -> Result:
         current_plan = command.make_plan(live, **request.options)
         refuse_changed_risk(plan, current_plan, yes=request.yes)
         command.carry_out(live, current_plan)
-    click.echo(f"next: cluster {current_plan.next_command} {short_path(workspace)}", err=True)
+    tell(f"next: cluster {current_plan.next_command} {short_path(workspace)}")
     return Result(name, current_plan, round(monotonic() - start_time, 3))
 
 
@@ -100,7 +92,7 @@ def locked_run(live: Live, request: Request, title: str) -> Iterator[Live]:
     """Lock the cluster and record a run. Yield a copy of `live` that can report progress and apply roles."""
     arguments = {"database": live.name, **request.options}
     with (
-        record_run(live.workspace, request.verb, [request.verb], arguments=arguments, plain=request.plain) as run,
+        record_run(live.workspace, request.verb, [request.verb], arguments=arguments) as run,
         run.stage(request.verb, title),
     ):
         yield in_run(live, run, request.verb)

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from cluster_cli.base.caller import Question, ask_consent, current_caller, tell
 from cluster_cli.base.counts import count
-from cluster_cli.base.events import RunSummary
+from cluster_cli.base.events import Detail, RunSummary
 from cluster_cli.operations.existing import data_machines
 from cluster_cli.operations.existing.consent import Consent, ServicesInUseError, ask_to_replace
 from cluster_cli.operations.removed_nodes import removed_nodes
@@ -18,7 +18,6 @@ from cluster_cli.render.stages import selected_stages
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs.history.rundir import RunDir
 from cluster_cli.runs.outcome import Outcome, report_outcome
-from cluster_cli.runs.progress import Detail
 from cluster_cli.runs.run import record_run
 from cluster_cli.services.backup.own_files import extra_copy_nodes
 
@@ -47,7 +46,6 @@ class Request:
     replace_services: bool = False
     start_empty: Sequence[str] = ()
     full: bool = False
-    plain: bool = False
     detail: Detail = None
     debug: bool = False
 
@@ -125,7 +123,6 @@ def run_up(workspace: Workspace, request: Request, consent: Consent) -> tuple[Ru
         stage_names,
         arguments=arguments,
         stage_nodes=stage_nodes,
-        plain=request.plain,
         detail=request.detail,
     ) as run:
         outcome = up(

@@ -14,14 +14,14 @@ from cluster_cli.runs.runner import converge
 STAGE = next(stage for stage in STAGES if stage.name == "ssh_trust")
 
 
-def revoke(workspace: Workspace, entries: Sequence[str], *, plain: bool = False) -> tuple[Run, Outcome]:
+def revoke(workspace: Workspace, entries: Sequence[str]) -> tuple[Run, Outcome]:
     """Add entries to `access.revoked`, and apply the list on every node. The outcome lists unreachable nodes.
 
     Raises ClusterError if the topology cannot be written, or if no node is reachable. In the second case, the
     entries stay in the topology, and the next `up` applies them.
     """
     arguments = {"revoked": list(entries)}
-    with record_run(workspace, "access-revoke", [CONTACT, STAGE.name], arguments=arguments, plain=plain) as run:
+    with record_run(workspace, "access-revoke", [CONTACT, STAGE.name], arguments=arguments) as run:
         if entries:
             edit.revoke(workspace.paths.topology, entries)
         outcome = Outcome()

@@ -2,7 +2,6 @@
 
 import os
 import signal
-import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from types import FrameType
@@ -64,7 +63,6 @@ def process_group(pid: int) -> int:
 def redirect_terminal_output() -> None:
     """After the terminal was closed, redirect its output to /dev/null. Otherwise every write would fail."""
     devnull = os.open(os.devnull, os.O_RDWR)
-    for stream in (sys.stdout, sys.stderr):
-        if stream.isatty():
-            os.dup2(devnull, stream.fileno())
+    for descriptor in filter(os.isatty, (1, 2)):
+        os.dup2(devnull, descriptor)
     os.close(devnull)

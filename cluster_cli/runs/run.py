@@ -1,4 +1,4 @@
-"""Set up a recorded run, with its lock, directory, journal and progress display."""
+"""Set up a recorded run, with its lock, directory and journal. Its events also go to the caller."""
 
 import json
 import sys
@@ -11,7 +11,18 @@ from time import monotonic
 from cluster_cli.base.caller import current_caller, tell
 from cluster_cli.base.current_user import current_session
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.events import Event, Listener, RunEnded, RunStarted, StageEnded, StageStarted, Step, fan_out
+from cluster_cli.base.events import (
+    Detail,
+    Event,
+    Listener,
+    RunEnded,
+    RunPlanned,
+    RunStarted,
+    StageEnded,
+    StageStarted,
+    Step,
+    fan_out,
+)
 from cluster_cli.base.files import write_private
 from cluster_cli.nodes import sessions, ssh
 from cluster_cli.nodes.contact import Contact
@@ -22,7 +33,6 @@ from cluster_cli.runs import lock
 from cluster_cli.runs.history import chain, last_runs, rundir
 from cluster_cli.runs.history.journal import Journal, read
 from cluster_cli.runs.history.timing import estimate_stage_seconds
-from cluster_cli.runs.progress import Detail, create_progress_listener
 from cluster_cli.security.secrets.playbook_secrets import vault_values_by_file
 from cluster_cli.security.secrets.redact import NO_SECRETS, Redactor
 from cluster_cli.security.secrets.store import Secrets
@@ -119,7 +129,6 @@ def record_run(
     *,
     arguments: Mapping[str, object],
     stage_nodes: Mapping[str, Sequence[str]] | None = None,
-    plain: bool = False,
     detail: Detail = None,
     skip_secrets: bool = False,
     locked: bool = True,
@@ -148,10 +157,11 @@ def record_run(
         with (
             record_in_history(workspace, verb, folder.name, arguments) as entry,
             Journal(folder.journal) as journal,
-            create_progress_listener(expected_seconds, stage_nodes or {}, plain, detail) as progress,
         ):
+            listen = current_caller().listen
+            listen(RunPlanned(expected_seconds, stage_nodes or {}, detail))
             lease = Lease(folder.name, control_id(state), lock.owner_info(verb), folder.path / LEASE_FILE)
-            run = Run(workspace, folder, fan_out(journal, progress), entry.head, lease)
+            run = Run(workspace, folder, fan_out(journal, listen), entry.head, lease)
             nodes = tuple(workspace.topology.nodes)
             run.emit(RunStarted(folder.name, workspace.topology.name, verb, tuple(stages), nodes))
             try:

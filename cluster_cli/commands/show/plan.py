@@ -8,12 +8,12 @@ from rich.console import Group
 from rich.text import Text
 
 from cluster_cli.base.counts import count
+from cluster_cli.base.events import Detail
 from cluster_cli.commands.show.columns import Cell, Columns
 from cluster_cli.commands.show.console import OutputConsole, show
+from cluster_cli.commands.show.progress.text import abbreviate_names
 from cluster_cli.operations.plan import CREATE, REMOVE, Change
 from cluster_cli.operations.plan_diffs import abridge, split
-from cluster_cli.runs.progress import Detail
-from cluster_cli.runs.progress.text import abbreviate_names
 
 MAX_NODES_SHOWN = 5
 INCOMPLETE = "the plan is incomplete, because not everything could be checked"

@@ -11,9 +11,7 @@ from cluster_cli.security.secrets.rotate import deploying_stages
 from cluster_cli.security.secrets.secret import Step
 
 
-def rotate_step(
-    workspace: Workspace, declaration: SecretDeclaration, step: Step, *, plain: bool, debug: bool
-) -> Exit:
+def rotate_step(workspace: Workspace, declaration: SecretDeclaration, step: Step, *, debug: bool) -> Exit:
     """Run one rotation step as a recorded run. Show its progress and errors, and write its report."""
     workspace = Workspace.open(workspace.paths.topology)  # the previous step may have changed the inventory
     rotation_stages = deploying_stages(workspace, declaration)
@@ -22,7 +20,7 @@ def rotate_step(
         rotation_stages, lab=workspace.topology.traits.creates_nodes, verifying=True
     )
     arguments = {"secret": declaration.name, "step": step}
-    with record_run(workspace, "rotate", planned_stages, arguments=arguments, plain=plain) as run:
+    with record_run(workspace, "rotate", planned_stages, arguments=arguments) as run:
         outcome = up(run, only=only, debug=debug)
         if outcome.code == Exit.OK:
             back_up_own_files(run, list(workspace.topology.nodes))

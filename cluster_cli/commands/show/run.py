@@ -6,9 +6,8 @@ from collections.abc import Sequence
 import click
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.events import RunSummary, TestEnded, TimingRow
+from cluster_cli.base.events import Detail, RunSummary, TestEnded, TimingRow
 from cluster_cli.commands.colour import paint
-from cluster_cli.runs.progress import Detail
 
 MAX_ERRORS_SHOWN = 6
 

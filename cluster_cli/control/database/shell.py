@@ -1,7 +1,6 @@
 """Open the database client on a node, with the operator's terminal or standard input."""
 
 import subprocess
-import sys
 from pathlib import Path
 
 from cluster_cli.control.database import balancers
@@ -17,7 +16,7 @@ from cluster_cli.services.database.sql import CLIENT_COMMANDS
 from cluster_cli.services.database.status import describe_database, state_command
 
 
-def open_shell(cluster: Path, database: str | None, node: str | None) -> int:
+def open_shell(cluster: Path, database: str | None, node: str | None, *, is_terminal: bool) -> int:
     """Open the database client on `node`, by default on the node that accepts writes. Return the exit code.
 
     Raises ClusterError if there is no such database or node, or if no node accepts writes.
@@ -25,7 +24,6 @@ def open_shell(cluster: Path, database: str | None, node: str | None) -> int:
     workspace = Workspace.open(cluster)
     live = select_instance(databases(workspace), "database", database, node and workspace.host(node).name)
     name, target_node = live.name, node or find_writer(live)
-    is_terminal = sys.stdin.isatty()
     sudo = "sudo -n " if live.host(target_node).vars["ansible_become"] else ""
     socket = f" --socket=/run/mysqld/{name}.sock" if target_node in live.database.standby else ""
     argv = [

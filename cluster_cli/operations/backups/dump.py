@@ -78,7 +78,6 @@ class DumpRequest:
     tables: tuple[str, ...] = ()
     node: str | None = None
     rate: float | None = None
-    plain: bool = False
 
 
 @dataclass(frozen=True)
@@ -135,9 +134,7 @@ def dump(workspace: Workspace, request: DumpRequest) -> DumpResult:
     arguments = {"database": name, "node": node, "schemas": schemas, "tables": tables, "into": str(target)}
     start_time = monotonic()
     with (
-        record_run(
-            workspace, "backup-dump", [STAGE], arguments=arguments, plain=request.plain, locked=False
-        ) as run,
+        record_run(workspace, "backup-dump", [STAGE], arguments=arguments, locked=False) as run,
         run.stage(STAGE, f"Dump {', '.join(tables or schemas)} from {node}"),
         dump_stream.atomic_file(target) as file,
     ):

@@ -81,7 +81,7 @@ def restore_into(workspace: Workspace, name: str, request: RestoreRequest, folde
     staging = folder.absolute().parent / f".{folder.name}.coming"
     shutil.rmtree(staging, ignore_errors=True)  # an interrupted restore may have left it behind
     arguments = {"database": name, "into": str(folder), "backup": request.backup, "node": source.name}
-    with record_run(workspace, "restore", ["restore"], arguments=arguments, plain=request.plain) as run:
+    with record_run(workspace, "restore", ["restore"], arguments=arguments) as run:
         with run.stage("restore", f"Restore the files of {name} to a directory"):
             for node, backup_id in backup_ids.items():
                 unpack = [*UNPACK_COMMAND, "--directory", str(private_directory(staging / node))]
@@ -147,7 +147,7 @@ def restore_error(source: Host, backup_id: str, output: bytes) -> ClusterError:
 
 
 def restore_in_place(
-    workspace: Workspace, name: str, request: RestoreRequest, yes: bool, *, absent: bool = False
+    workspace: Workspace, name: str, request: RestoreRequest, *, absent: bool = False
 ) -> RestoreResult:
     """Restore a file set to its original paths on all its nodes. Existing files are moved aside.
 
@@ -173,10 +173,10 @@ def restore_in_place(
         f"{paths} on {', '.join(result['nodes'])} will be replaced from the backup; "
         "the existing files will be moved aside"
     )
-    confirm_name(name, warning, yes)
+    confirm_name(name, warning, request.yes)
     arguments = {"database": name, "to": "cluster", "backup": request.backup, "node": source.name}
     selection = f"{name} absent" if absent and not isinstance(files, Snapshots) else name
-    with record_run(workspace, "restore", ["bring", "exchange"], arguments=arguments, plain=request.plain) as run:
+    with record_run(workspace, "restore", ["bring", "exchange"], arguments=arguments) as run:
         with run.stage("bring", f"Copy the files of {name} to their nodes"):
             prefix = "CLUSTER_MIXED_VERSIONS=1 " if has_mixed_versions(hosts, files) else ""
             for host in hosts:
@@ -209,25 +209,25 @@ def send_backup(source: Host, host: Host, name: str, backup_id: str, command: st
         stream_backup(source, name, backup_id, receiver)
 
 
-def undo(workspace: Workspace, name: str, request: RestoreRequest, yes: bool) -> RestoreResult:
+def undo(workspace: Workspace, name: str, request: RestoreRequest) -> RestoreResult:
     """Put back the files from before a restore. The restored files are moved aside."""
     files = file_set(workspace, name)
     refuse_undo_without_majority([workspace.host(node) for node in files.nodes], files)
     confirm_name(
         name,
         f"{name} will get back its files from before the restore; the restored files will be moved aside",
-        yes,
+        request.yes,
     )
-    return run_on_all(workspace, name, request, "undo", f"Put back the previous files of {name}")
+    return run_on_all(workspace, name, "undo", f"Put back the previous files of {name}")
 
 
-def delete_previous(workspace: Workspace, name: str, request: RestoreRequest, yes: bool) -> RestoreResult:
+def delete_previous(workspace: Workspace, name: str, request: RestoreRequest) -> RestoreResult:
     """Delete the files that were moved aside."""
-    confirm_name(name, f"the previous files of {name} will be permanently deleted", yes)
-    return run_on_all(workspace, name, request, "forget", f"Delete the previous files of {name}")
+    confirm_name(name, f"the previous files of {name} will be permanently deleted", request.yes)
+    return run_on_all(workspace, name, "forget", f"Delete the previous files of {name}")
 
 
-def run_on_all(workspace: Workspace, name: str, request: RestoreRequest, step: str, title: str) -> RestoreResult:
+def run_on_all(workspace: Workspace, name: str, step: str, title: str) -> RestoreResult:
     """Run a step on every node of a file set.
 
     If the file set consists of a service's snapshots, that service is stopped during the step `undo`.
@@ -236,7 +236,7 @@ def run_on_all(workspace: Workspace, name: str, request: RestoreRequest, step: s
     hosts = [workspace.host(node) for node in files.nodes]
     arguments = {"database": name, "step": step}
     with (
-        record_run(workspace, "restore", [step], arguments=arguments, plain=request.plain) as run,
+        record_run(workspace, "restore", [step], arguments=arguments) as run,
         run.stage(step, title),
         service_stopped(hosts, files) if step == "undo" else nullcontext(),
     ):

@@ -10,8 +10,7 @@ from datetime import UTC, datetime
 from time import monotonic
 from uuid import uuid4
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.control.backup_nodes import backup_nodes, list_backups, selected_databases
@@ -41,7 +40,7 @@ from cluster_cli.services.database.restore_note import Note
 from cluster_cli.services.database.status import describe_database, state_command
 
 
-def replace_data(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreResult:
+def replace_data(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
     """Restore a running database to a point in time, or continue an interrupted restore.
 
     Raises ClusterError with exit code 2 for an invalid name, 4 if a node is unreachable, and 1 otherwise.
@@ -56,11 +55,11 @@ def replace_data(workspace: Workspace, request: RestoreRequest, yes: bool) -> Re
         return RestoreResult(
             live.name, note.source, True, {"seed": note.seed, "to": note.to, "at": request.at or ""}
         )
-    confirm_name(live.name, confirmation_warning(live, note), yes)
-    return run_stages(workspace, request, live, note, restore_point, RESTORE)
+    confirm_name(live.name, confirmation_warning(live, note), request.yes)
+    return run_stages(workspace, live, note, restore_point, RESTORE)
 
 
-def undo(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreResult:
+def undo(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
     """Put back a database's data from before a restore, whether or not the restore finished."""
     live = selected_database(workspace, request)
     states = data_states(live)
@@ -77,9 +76,9 @@ def undo(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreRes
         live.name,
         f"{live.name} will get back the data that it had before it was restored to {note.to}; later writes will "
         "be moved aside, and applications cannot write during the undo",
-        yes,
+        request.yes,
     )
-    return run_stages(workspace, request, live, note, {}, UNDO)
+    return run_stages(workspace, live, note, {}, UNDO)
 
 
 def refuse_missing_data(note: Note, states: Mapping[str, exchange.DataState]) -> None:
@@ -97,7 +96,7 @@ def refuse_missing_data(note: Note, states: Mapping[str, exchange.DataState]) ->
         )
 
 
-def delete_previous(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreResult:
+def delete_previous(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
     """Delete the data that was moved aside."""
     live = selected_database(workspace, request)
     note = current_restore(live, data_states(live))
@@ -109,8 +108,8 @@ def delete_previous(workspace: Workspace, request: RestoreRequest, yes: bool) ->
             code=Exit.USAGE,
         )
     description = "the previous data" if note.phase == notes.RESTORED else "the restored data"
-    confirm_name(live.name, f"{description} on {', '.join(live.nodes)} will be permanently deleted", yes)
-    return run_stages(workspace, request, live, note, {}, DELETE)
+    confirm_name(live.name, f"{description} on {', '.join(live.nodes)} will be permanently deleted", request.yes)
+    return run_stages(workspace, live, note, {}, DELETE)
 
 
 def has_unfinished_restore(workspace: Workspace, request: RestoreRequest) -> bool:
@@ -167,8 +166,7 @@ def new_restore(
         began=datetime.now(UTC).isoformat(timespec="seconds"),
         group=str(uuid4()) if get_mode(live).writable_with_two_nodes else "",
     )
-    for line in (*plan_lines(plan), *planned_changes(live, states, note, plan["bytes"])):
-        click.echo(line, err=True)
+    tell(*plan_lines(plan), *planned_changes(live, states, note, plan["bytes"]))
     refuse_unreachable(live)
     for node in live.nodes:
         run_step(live, node, "room", str(plan["bytes"]))
@@ -206,7 +204,7 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
             why=notes.describe(note),
             hint=f"finish that restore first, or undo it: cluster restore {note.database} --undo",
         )
-    click.echo(f"continuing the restore to {note.to}, which started at {note.began}", err=True)
+    tell(f"continuing the restore to {note.to}, which started at {note.began}")
     return restore_point
 
 
@@ -244,17 +242,12 @@ def confirmation_warning(live: LiveDatabase, note: Note) -> str:
 
 
 def run_stages(
-    workspace: Workspace,
-    request: RestoreRequest,
-    live: LiveDatabase,
-    note: Note,
-    restore_point: NodeRequest,
-    stages: Sequence[Stage],
+    workspace: Workspace, live: LiveDatabase, note: Note, restore_point: NodeRequest, stages: Sequence[Stage]
 ) -> RestoreResult:
     """Run the stages in order, as one recorded run."""
     names, start_time, seconds = [name for name, *_ in stages], monotonic(), {}
     arguments = {"database": live.name, "to": note.to, "stages": names}
-    with record_run(workspace, "restore", names, arguments=arguments, plain=request.plain) as run:
+    with record_run(workspace, "restore", names, arguments=arguments) as run:
         if exchange.current_note(live, note) not in (None, note):
             raise ClusterError(
                 "the database's state has changed since the command started",
@@ -269,8 +262,6 @@ def run_stages(
                 stage(job)
             seconds[name] = round(monotonic() - stage_start, 1)
     total = round(monotonic() - start_time, 1)
-    click.echo(
-        ", ".join(f"{name} {duration:.1f} s" for name, duration in seconds.items()) + f": {total:.1f} s", err=True
-    )
+    tell(", ".join(f"{name} {duration:.1f} s" for name, duration in seconds.items()) + f": {total:.1f} s")
     result = {"to": note.to, "seed": note.seed, "stages": seconds, "seconds": total, **job.results}
     return RestoreResult(live.name, note.source, False, result)

@@ -5,7 +5,7 @@ from functools import partial
 from pathlib import Path
 
 from cluster_cli.base.caller import ask_secret, tell
-from cluster_cli.base.events import RunSummary
+from cluster_cli.base.events import Detail, RunSummary
 from cluster_cli.control.database.sites import new_sites
 from cluster_cli.operations.backups import rebuild, recovery_sheet, s3
 from cluster_cli.operations.existing import data_machines
@@ -13,7 +13,6 @@ from cluster_cli.operations.existing.consent import Consent
 from cluster_cli.operations.up import CONTACT, VERIFY, planned_stage_names, up, verify_run
 from cluster_cli.render.stages import stages_for
 from cluster_cli.runs.outcome import report_outcome
-from cluster_cli.runs.progress import Detail
 from cluster_cli.runs.run import record_run
 from cluster_cli.topology.site_pairs import pairs
 
@@ -34,38 +33,35 @@ class RebuildRequest:
     sheet: str = field(default="", repr=False)
     replace_services: bool = False
     verify: bool = True
-    plain: bool = False
     detail: Detail = None
 
 
 def rebuild_cluster(cluster: Path, request: RebuildRequest) -> RunSummary:
     """Rebuild a cluster in the directory `cluster`, from a repository and the recovery sheet."""
-    store, plain, detail = request.store, request.plain, request.detail
+    store, detail = request.store, request.detail
     rebuilt = restore_own_files(cluster, request)
     workspace = rebuilt.workspace
     # Allow the databases to start empty, because their data is restored from the repository afterwards.
     data_machines.forget_databases(workspace, workspace.topology.databases)
     tell(f"topology, secrets and certificate authorities of {workspace.topology.name} are in {cluster}")
-    rebuild.print_results(rebuild.finish_restores(rebuilt, plain))
+    rebuild.report_results(rebuild.finish_restores(rebuilt))
     consent = Consent(everything=request.replace_services)
     stages = stages_for(set(workspace.render().groups()), (), workspace.stages)
     planned_stages = planned_stage_names(stages, lab=workspace.topology.traits.creates_nodes, verifying=False)
     planned_stages.insert(planned_stages.index(CONTACT) + 1, rebuild.STAGE)
-    with record_run(
-        workspace, "up", planned_stages, arguments={"restore_from": store}, plain=plain, detail=detail
-    ) as run:
+    with record_run(workspace, "up", planned_stages, arguments={"restore_from": store}, detail=detail) as run:
         outcome = up(
             run, verifying=False, prepare_rebuild=partial(rebuild.install_repository, rebuilt), consent=consent
         )
         run.code = outcome.code
     if outcome.done:
         new_sites.activate_for_restore(workspace, rebuild.repository_databases(rebuilt))
-        rebuild.print_results(rebuild.restore(rebuilt, plain))
+        rebuild.report_results(rebuild.restore(rebuilt))
     if outcome.done and pairs(workspace.topology):
-        with record_run(workspace, "site-rejoin", [new_sites.STAGE], arguments={}, plain=plain) as rejoin_run:
+        with record_run(workspace, "site-rejoin", [new_sites.STAGE], arguments={}) as rejoin_run:
             new_sites.fill_empty_sites(rejoin_run, workspace.topology.nodes)
     if outcome.done and request.verify:
-        with record_run(workspace, "verify", [VERIFY], arguments={}, plain=plain, detail=detail) as run:
+        with record_run(workspace, "verify", [VERIFY], arguments={}, detail=detail) as run:
             outcome.verified = verify_run(run)
             run.code = outcome.code
     return report_outcome(workspace, run.folder, outcome)

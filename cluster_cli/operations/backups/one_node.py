@@ -9,8 +9,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Any
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
@@ -42,7 +41,7 @@ from cluster_node.mysql import positions
 PLAN_SECONDS = 900.0  # the timeout for planning a restore, which includes fetching the latest binary logs
 
 
-def restore_node(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreResult:
+def restore_node(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
     """Restore a node from the newest backup, or continue an interrupted restore.
 
     If a check fails, raises ClusterError before anything is changed. The exit code is 2 for an invalid name, 4 if
@@ -54,26 +53,25 @@ def restore_node(workspace: Workspace, request: RestoreRequest, yes: bool) -> Re
         restore_point = resumed_request(note, request)
         if request.dry:
             return RestoreResult(live.name, note.source, True, {"seed": node, "to": note.to})
-        return run_stages(workspace, request, live, note, restore_point, RESTORE)
+        return run_stages(workspace, live, note, restore_point, RESTORE)
     refuse_old_data(live, node, state)
     readmission = readmit.make_plan(live, node)
     source, plan, restore_point = latest_source(workspace, request, live)
-    for line in (*readmission.evidence, *planned_changes(node, state, source.name, plan)):
-        click.echo(line, err=True)
-    click.echo(get_mode(live).readmission.remaining_changes(live, node, restored_position(plan)), err=True)
+    tell(*readmission.evidence, *planned_changes(node, state, source.name, plan))
+    tell(get_mode(live).readmission.remaining_changes(live, node, restored_position(plan)))
     run_step(live, node, "room", str(plan["bytes"]))
     if request.dry:
-        click.echo(f"planned: {readmission.will}\n{confirmation_warning(readmission, state)}", err=True)
+        tell(f"planned: {readmission.will}\n{confirmation_warning(readmission, state)}")
         return RestoreResult(live.name, source.name, True, {"seed": node, **plan})
-    confirm_name(node, confirmation_warning(readmission, state), yes)
+    confirm_name(node, confirmation_warning(readmission, state), request.yes)
     now = datetime.now(UTC).isoformat(timespec="seconds")
     note = Note(
         live.name, notes.RESTORING, node, source.name, plan["to"], "", request.backup or "", began=now, node=node
     )
-    return run_stages(workspace, request, live, note, restore_point, RESTORE)
+    return run_stages(workspace, live, note, restore_point, RESTORE)
 
 
-def undo(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreResult:
+def undo(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
     """Put back a node's data from before the restore, whether or not the restore finished."""
     live, node = selected_node(workspace, request)
     note = node_note(live, node, "to undo")
@@ -81,12 +79,14 @@ def undo(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreRes
         hint = f"to delete the restored data: cluster restore {live.name} --node {node} --delete-previous"
         raise ClusterError(f"the restore of {node} was already undone", hint=hint, code=Exit.USAGE)
     confirm_name(
-        node, f"{node} will return to its data from before the restore; the restored data will be moved aside", yes
+        node,
+        f"{node} will return to its data from before the restore; the restored data will be moved aside",
+        request.yes,
     )
-    return run_stages(workspace, request, live, note, {}, UNDO)
+    return run_stages(workspace, live, note, {}, UNDO)
 
 
-def delete_previous(workspace: Workspace, request: RestoreRequest, yes: bool) -> RestoreResult:
+def delete_previous(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
     """Delete the data that a node keeps from before the restore."""
     live, node = selected_node(workspace, request)
     note = node_note(live, node, "to delete")
@@ -98,8 +98,8 @@ def delete_previous(workspace: Workspace, request: RestoreRequest, yes: bool) ->
             code=Exit.USAGE,
         )
     description = "the previous data" if note.phase == notes.RESTORED else "the restored data"
-    confirm_name(node, f"{description} on {node} will be permanently deleted", yes)
-    return run_stages(workspace, request, live, note, {}, DELETE)
+    confirm_name(node, f"{description} on {node} will be permanently deleted", request.yes)
+    return run_stages(workspace, live, note, {}, DELETE)
 
 
 def selected_node(workspace: Workspace, request: RestoreRequest) -> tuple[LiveDatabase, str]:
@@ -181,7 +181,7 @@ def resumed_request(note: Note, request: RestoreRequest) -> NodeRequest:
             f"{note.node} is being restored from {note.backup or 'the newest backup'}",
             hint="to continue that restore, omit --backup; to revert it, use --undo instead",
         )
-    click.echo(f"continuing the restore of {note.node} that started at {note.began}", err=True)
+    tell(f"continuing the restore of {note.node} that started at {note.began}")
     return latest_request(note.backup)
 
 

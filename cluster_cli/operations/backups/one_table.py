@@ -5,8 +5,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from subprocess import DEVNULL
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.control.backup_nodes import run_unit, selected_databases, ssh_run
@@ -59,14 +58,13 @@ def restore_table(workspace: Workspace, request: RestoreRequest, name: str) -> R
     new_table = new_table_name(table, "restored", datetime.now(UTC))
     restore_point = node_request(request)
     plan = plan_on_node(source, database, restore_point)
-    for line in (*plan_lines(plan), f"to: {schema}.{new_table}"):
-        click.echo(line, err=True)
+    tell(*plan_lines(plan), f"to: {schema}.{new_table}")
     if request.dry:
         return RestoreResult(database, source.name, True, {**plan, "table": f"{schema}.{new_table}"})
     live = LiveDatabase(database, workspace.topology.databases[database], workspace)
     node = find_writer(live)
     arguments = {"database": database, "table": name, "at": request.at, "backup": request.backup}
-    with record_run(workspace, "restore", ["restore", "table"], arguments=arguments, plain=request.plain) as run:
+    with record_run(workspace, "restore", ["restore", "table"], arguments=arguments) as run:
         with run.stage("restore", f"Restore {database} to {plan['to']} in a separate instance"):
             result = restore_to_scratch(run, source, database, restore_point)
         with run.stage("table", f"Copy {name} to {schema}.{new_table} on {node}"):

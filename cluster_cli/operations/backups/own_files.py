@@ -209,7 +209,7 @@ def restore_into(workspace: Workspace, request: RestoreRequest, folder: Path) ->
     host = source_host(workspace, request.node)
     arguments = {"database": OWN_FILES, "into": str(folder), "backup": request.backup, "node": host.name}
     with (
-        record_run(workspace, "restore", ["restore"], arguments=arguments, plain=request.plain) as run,
+        record_run(workspace, "restore", ["restore"], arguments=arguments) as run,
         run.stage("restore", "Restore the cluster's own files"),
     ):
         backup, bundle = fetch_bundle(host, recovery_key(workspace), request.backup or "")

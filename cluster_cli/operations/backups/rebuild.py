@@ -13,8 +13,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.base.files import replace as write
@@ -236,13 +235,13 @@ def copy_error(host: Host, stderr: str) -> ClusterError:
     )
 
 
-def finish_restores(rebuilt: RebuiltCluster, plain: bool) -> Mapping[str, str]:
+def finish_restores(rebuilt: RebuiltCluster) -> Mapping[str, str]:
     """Finish interrupted restores of whole databases.
 
     While a restore is unfinished, the database's servers do not start, not even with `cluster up`.
     """
     return {
-        name: restore_database(rebuilt, name, (), plain)
+        name: restore_database(rebuilt, name, ())
         for name in backed_up_databases(rebuilt.workspace.topology)
         if has_unfinished_restore(rebuilt.workspace, name)
     }
@@ -262,7 +261,7 @@ def has_unfinished_restore(workspace: Workspace, name: str) -> bool:
     return note is not None and note.phase not in notes.FINISHED_PHASES
 
 
-def restore(rebuilt: RebuiltCluster, plain: bool) -> Mapping[str, str]:
+def restore(rebuilt: RebuiltCluster) -> Mapping[str, str]:
     """Restore missing databases and file sets. Return a description of each outcome, by name.
 
     A failure does not stop the other restores. If any restore failed, the results are printed at the end, and
@@ -278,30 +277,30 @@ def restore(rebuilt: RebuiltCluster, plain: bool) -> Mapping[str, str]:
     errors: list[ClusterError] = []
     for name in (*backed_up_databases(workspace.topology), *file_sets(workspace.topology)):
         try:
-            results[name] = restore_by_name(rebuilt, name, reply["backups"], plain)
+            results[name] = restore_by_name(rebuilt, name, reply["backups"])
         except ClusterError as error:
             errors.append(error)
             results[name] = f"was not restored: {error.what}"
     if errors:
-        print_results(results)
+        report_results(results)
         raise errors[0]
     return results
 
 
-def restore_by_name(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
+def restore_by_name(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]]) -> str:
     """Restore a database or a file set, and return a description of the outcome."""
     topology = rebuilt.workspace.topology
     if name in file_sets(topology):
-        return restore_file_set(rebuilt, name, rows, plain)
+        return restore_file_set(rebuilt, name, rows)
     if (active := active_site(LiveDatabase(name, topology.databases[name], rebuilt.workspace)).name) != name:
         resume_backups(rebuilt, name)
         return f"gets its data from {active}"
     if name in repository_databases(rebuilt):
-        return restore_database(rebuilt, name, rows, plain)
+        return restore_database(rebuilt, name, rows)
     return f"is not in this repository; it is backed up on {', '.join(backup_nodes_of(topology, name))}"
 
 
-def restore_database(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
+def restore_database(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]]) -> str:
     """Restore a database to the latest position in the repository, preferably from a tested backup."""
     workspace, source = rebuilt.workspace, rebuilt.store.node
     live = LiveDatabase(name, workspace.topology.databases[name], workspace)
@@ -313,12 +312,12 @@ def restore_database(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[
     if tables or (note and not unfinished):
         resume_backups(rebuilt, name)
         return f"has {tables} tables, and was not changed"
-    request: RestoreRequest | None = RestoreRequest(name, node=source, plain=plain)
-    if not unfinished and (request := best_request(rebuilt, name, rows, plain)) is None:
+    request: RestoreRequest | None = RestoreRequest(name, node=source)
+    if not unfinished and (request := best_request(rebuilt, name, rows)) is None:
         resume_backups(rebuilt, name)
         return "was never backed up, and is empty"
     assert request
-    outcome: RestoreResult = in_place.replace_data(workspace, request, yes=True)
+    outcome: RestoreResult = in_place.replace_data(workspace, replace(request, yes=True))
     return f"was restored to {outcome.result['to']}"
 
 
@@ -342,9 +341,7 @@ def refuse_other_data(live: LiveDatabase, rows: Sequence[Mapping[str, Any]], bac
             )
 
 
-def best_request(
-    rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]], plain: bool
-) -> RestoreRequest | None:
+def best_request(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]]) -> RestoreRequest | None:
     """Return the request for the best restore point that the backup node is able to restore.
 
     `restore_points` defines which point is best. Returns None if there is no backup. Raises ClusterError if
@@ -354,7 +351,7 @@ def best_request(
     source = rebuilt.workspace.inventory.host(rebuilt.store.node)
     first_error: ClusterError | None = None
     for backup_id, position in restore_points(rows, name):
-        request = RestoreRequest(name, position, backup_id, source.name, plain=plain)
+        request = RestoreRequest(name, position, backup_id, source.name)
         try:
             plan_on_node(source, name, node_request(request))
         except ClusterError as error:
@@ -422,13 +419,13 @@ def transaction_count(position: str) -> int:
     return len(GtidSet.parse(position)) if ":" in position else int(position.rsplit("-", 1)[-1] or 0)
 
 
-def restore_file_set(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]], plain: bool) -> str:
+def restore_file_set(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[str, Any]]) -> str:
     """Restore a file set, but only the files that are missing on the nodes."""
     if not any(row["kind"] == "files" and row["files"] == name for row in rows):
         resume_backups(rebuilt, name)
         return "were never backed up"
-    request = RestoreRequest(name, node=rebuilt.store.node, plain=plain)
-    filesets.restore_in_place(rebuilt.workspace, name, request, yes=True, absent=True)
+    request = RestoreRequest(name, node=rebuilt.store.node, yes=True)
+    filesets.restore_in_place(rebuilt.workspace, name, request, absent=True)
     resume_backups(rebuilt, name)
     return f"were restored where they were missing; existing files were not changed, see: cluster backups {name}"
 
@@ -444,7 +441,7 @@ def resume_backups(rebuilt: RebuiltCluster, name: str) -> None:
         )
 
 
-def print_results(results: Mapping[str, str]) -> None:
-    """Print one line with the outcome for each database or file set."""
+def report_results(results: Mapping[str, str]) -> None:
+    """Report one line with the outcome for each database or file set."""
     for name, description in results.items():
-        click.echo(f"{name} {description}", err=True)
+        tell(f"{name} {description}")

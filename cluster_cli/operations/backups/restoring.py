@@ -5,10 +5,10 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from typing import Any
+from pathlib import Path
+from typing import Any, Literal
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
@@ -29,6 +29,7 @@ PLAN_SECONDS = 120.0
 GTID = re.compile(r"\d+-\d+-\d+(,\d+-\d+-\d+)*")
 GTID_SET_PART = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]*|:\d+(-\d+)?)+"
 GTID_SET = re.compile(rf"{GTID_SET_PART}(,{GTID_SET_PART})*", re.IGNORECASE)  # MySQL's format
+Action = Literal["scratch", "cluster", "discard", "undo", "delete_previous"]
 NodeRequest = Mapping[str, str | bool | int]  # for its keys, see `Request` in cluster_node/backup/restore_plan.py
 START_SCRATCH_SERVER = (
     "systemctl start cluster-backup-scratch@{0} >&2; systemctl is-active cluster-backup-scratch@{0}"
@@ -45,8 +46,13 @@ class RestoreRequest:
         backup: The id of the backup to restore.
         node: The backup node to restore from.
         dry: Whether to show the plan without changing anything.
-        plain: Whether to show the progress as plain lines.
         target: The single database node to restore. It is only set with `--node`.
+        yes: Whether the user has agreed to replace or delete data.
+        action: Where to restore to, or what to do with an earlier restore.
+        table: The single table to restore under a new name, as SCHEMA.TABLE.
+        folder: The new directory on this machine to restore files to.
+        pattern: A regular expression for a statement. The restore stops just before that statement.
+        since: The time at which the search for `pattern` begins.
     """
 
     database: str | None
@@ -54,8 +60,13 @@ class RestoreRequest:
     backup: str | None = None
     node: str | None = None
     dry: bool = False
-    plain: bool = False
     target: str | None = None
+    yes: bool = False
+    action: Action = "scratch"
+    table: str | None = None
+    folder: Path | None = None
+    pattern: str | None = None
+    since: str | None = None
 
 
 @dataclass(frozen=True)
@@ -108,13 +119,12 @@ def restore(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
     )
     restore_point = node_request(request)
     plan = plan_on_node(host, database, restore_point)
-    for line in plan_lines(plan):
-        click.echo(line, err=True)
+    tell(*plan_lines(plan))
     if request.dry:
         return RestoreResult(database, host.name, True, plan)
     arguments = {"database": database, "at": request.at, "backup": request.backup, "node": host.name}
     with (
-        record_run(workspace, "restore", ["restore"], arguments=arguments, plain=request.plain) as run,
+        record_run(workspace, "restore", ["restore"], arguments=arguments) as run,
         run.stage("restore", f"Restore {database} to {plan['to']} in a separate instance"),
     ):
         result = restore_to_scratch(run, host, database, restore_point)
@@ -149,7 +159,7 @@ def discard(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
         only_database(selected_databases(workspace, request.database)),
     )
     arguments = {"database": database, "node": host.name, "discard": True}
-    with record_run(workspace, "restore", ["discard"], arguments=arguments, plain=request.plain) as run:
+    with record_run(workspace, "restore", ["discard"], arguments=arguments) as run:
         with run.stage("discard", f"Delete the separate instance of {database}"):
             ssh_run(host, f"systemctl stop cluster-backup-scratch@{database}")
             outcome = run_unit(host, "discard", database, lambda _node, _text: None)

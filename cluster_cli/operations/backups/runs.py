@@ -6,8 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
@@ -39,9 +38,7 @@ class BackupRuns:
         return json.dumps({"schema_version": 1, "verb": self.verb, "runs": list(self.rows)}, indent=1)
 
 
-def run_all(
-    workspace: Workspace, verb: str, database: str | None, steps: Sequence[str], *, plain: bool = False
-) -> BackupRuns:
+def run_all(workspace: Workspace, verb: str, database: str | None, steps: Sequence[str]) -> BackupRuns:
     """Run these steps in order on every backup node, for the selected databases.
 
     File sets and the cluster's own files (topology, secrets and keys) are included if `database` names them or is
@@ -53,7 +50,7 @@ def run_all(
     hosts = own_files.copy_hosts(workspace) if selected.own_files else ()
     rows: list[dict[str, Any]] = []
     arguments = {"database": database, "steps": list(steps)}
-    with record_run(workspace, verb, list(steps), arguments=arguments, plain=plain) as run:
+    with record_run(workspace, verb, list(steps), arguments=arguments) as run:
         for step in steps:
             with run.stage(step, TITLES[step]):
                 results = run_step(run, step, step, selected.databases)
@@ -94,7 +91,7 @@ def raise_on_failure(workspace: Workspace, rows: Sequence[dict[str, Any]]) -> No
     """Raise ClusterError if a job failed."""
     failed = [row for row in rows if not row["ok"]]
     for row in failed[1:]:
-        click.echo(f"{row['node']}: {row['step']} of {row['database']}: {row['why']}", err=True)
+        tell(f"{row['node']}: {row['step']} of {row['database']}: {row['why']}")
     if failed:
         row = failed[0]
         raise ClusterError(

@@ -5,8 +5,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.control.backup_nodes import fetch_binlogs, selected_databases
@@ -49,8 +48,8 @@ def find_statement(
     )
     rows: Sequence[Row] = reply["statements"]
     for row in rows:
-        click.echo(f"{row['at']} UTC  {row['gtid']}  --at {row['before'] or '(no earlier backup)'}", err=True)
-        click.echo("".join(f"    {line}\n" for line in row["text"].splitlines()), err=True, nl=False)
+        tell(f"{row['at']} UTC  {row['gtid']}  --at {row['before'] or '(no earlier backup)'}")
+        tell(*(f"    {line}" for line in row["text"].splitlines()))
     summary = f"searched {reply['fetches']} backups of binary logs since {reply['from']} UTC"
     if not rows:
         hint = "search from an earlier time: --since TIME"
@@ -83,7 +82,7 @@ def search_statements(host: Host, database: str, pattern: str, since: datetime) 
     If the latest logs cannot be fetched, the earlier logs are searched, and the key `fetch_error` has the reason.
     """
     if not (fetched := fetch_binlogs(host, database))["ok"]:  # not fatal: the database may be down
-        click.echo(f"warning: the latest statements will not be searched: {fetched['why']}", err=True)
+        tell(f"warning: the latest statements will not be searched: {fetched['why']}")
     query = {"pattern": pattern, "since": since.timestamp()}
     outcome = run_request(host, "find", database, query, lambda _node, _text: None)
     if not outcome["ok"]:

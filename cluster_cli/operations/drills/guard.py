@@ -21,8 +21,7 @@ from pathlib import Path
 from threading import Lock
 from types import TracebackType
 
-import click
-
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.files import open_private
 from cluster_cli.operations.drills import after_kill
@@ -69,11 +68,11 @@ class Guard:
         self.process.stdin.close()
         with self.process.stdout as messages:
             if message := messages.readline():
-                click.echo(f"{message.strip()}; failures are written to {self.log}", err=True)
+                tell(f"{message.strip()}; failures are written to {self.log}")
                 return
         self.process.wait()
         if self.log.stat().st_size:
-            click.echo(f"some changes of the drill were not undone; see {self.log}", err=True)
+            tell(f"some changes of the drill were not undone; see {self.log}")
         else:
             self.log.unlink()
 

@@ -31,7 +31,6 @@ class Options:
     dry: bool = False
     applying: bool = True
     yes: bool = False
-    plain: bool = False
     debug: bool = False
 
 
@@ -97,7 +96,6 @@ def apply_topology(
         verify=is_last,
         to_remove=[node for node in removed_nodes(workspace) if node in removed] if removed else (),
         removed=removed,
-        plain=options.plain,
         debug=options.debug,
         replace_services=options.yes,
     )

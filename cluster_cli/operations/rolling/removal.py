@@ -198,9 +198,7 @@ def has_backend_server(topology: Topology, nodes: Sequence[str]) -> bool:
 def uninstall(nodes: Sequence[str], options: Options, result: Result) -> bool:
     """Uninstall the cluster from the nodes' machines, as `cluster down` does. Return whether that succeeded."""
     workspace = Workspace.open(options.cluster)
-    with record_run(
-        workspace, "node-remove", [CONTACT, STAGE], arguments={"nodes": nodes}, plain=options.plain
-    ) as run:
+    with record_run(workspace, "node-remove", [CONTACT, STAGE], arguments={"nodes": nodes}) as run:
         outcome, undone = remove_from_machines(run, nodes)
         run.code = outcome.code
     result.uninstalled += map(asdict, undone)

@@ -101,7 +101,6 @@ def apply_unverified(
         nodes=nodes,
         only=only,
         verify=False,
-        plain=options.plain,
         detail="waits",
         debug=options.debug,
         replace_services=options.yes,

@@ -6,11 +6,11 @@ from importlib.metadata import PackageNotFoundError, version
 from typing import Any
 
 from cluster_cli import __version__
+from cluster_cli.base.errors import EXIT_CODE_TEXTS
 from cluster_cli.render.drawing import Health, Picture, svg
 from cluster_cli.render.picture import Endpoint
 from cluster_cli.runs.history.journal import Record, truncate_text
 from cluster_cli.runs.history.timing import timing_rows
-from cluster_cli.runs.progress.board import EXIT_CODE_TEXTS
 from cluster_cli.runs.report.checks import verification_results
 
 SCHEMA_VERSION = 1

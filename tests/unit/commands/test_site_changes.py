@@ -12,10 +12,9 @@ from click.testing import CliRunner
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.commands.main import Session
-from cluster_cli.commands.site import command
-from cluster_cli.control import operation
+from cluster_cli.commands.main import Session, cluster
 from cluster_cli.control.database.sites import extra_writes
+from cluster_cli.operations import site_changes
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
 
@@ -45,9 +44,12 @@ def test_only_a_promotion_continues_after_a_failure(monkeypatch, verb, code, exp
         tried.append(target.live.name)
         if target.live.name == "main-west":
             raise ClusterError("the hook failed", hint="fix it", code=code)
+        return SimpleNamespace(document=lambda _verb: {"database": target.live.name})
 
-    monkeypatch.setattr(operation, "run_operation", operate)
-    error = CliRunner().invoke(command, [verb, "west"], obj=Session()).exception
+    monkeypatch.setattr(site_changes, "run_operation", operate)
+    result = CliRunner().invoke(cluster, ["site", verb, "west", "-o", "json"], obj=Session())
+    error = result.exception
+    assert ('"database": "stock"' in result.stdout) is ("stock" in expected)
     assert tried == expected
     assert (error.code, error.hint) == (code, "fix it")
     assert "the hook failed" in str(error)
@@ -58,6 +60,6 @@ def test_a_warning_names_unreachable_nodes_that_may_have_newer_saved_writes(monk
     outcomes = {"east1": Outcome(code, "", ""), "east2": Outcome(0, f"100 {json.dumps(SAVED)}\n", "")}
     monkeypatch.setattr(extra_writes, "collect_outcomes", lambda *_: outcomes)
     monkeypatch.setattr(extra_writes, "print_file", lambda *_: 0)
-    result = CliRunner().invoke(command, ["writes", "main", "--sql"], obj=Session())
+    result = CliRunner().invoke(cluster, ["site", "writes", "main", "--sql"], obj=Session())
     assert (result.exit_code, result.stdout) == (0, "")
     assert ("east1 did not answer" in result.stderr) == warns

@@ -14,6 +14,8 @@ from cluster_cli.base.events import Event, RunEnded, RunStarted, StageEnded, Sta
 from cluster_cli.commands.main import main
 from cluster_cli.commands.show.console import show
 from cluster_cli.commands.show.plan import show_plan
+from cluster_cli.commands.show.progress import Board
+from cluster_cli.commands.show.progress.live import Live
 from cluster_cli.commands.show.run import show_errors
 from cluster_cli.commands.show.status import status_screen
 from cluster_cli.commands.show.verify import checks_table
@@ -27,8 +29,6 @@ from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.load import parse
 from cluster_cli.render.stages import STAGES, stages_for
 from cluster_cli.runs.outcome import check_error, endpoint_lines
-from cluster_cli.runs.progress import Board
-from cluster_cli.runs.progress.live import Live
 from cluster_cli.runs.report.causes import group_by_cause
 from cluster_cli.topology import templates
 from cluster_cli.topology.model import Topology

@@ -24,6 +24,7 @@ from cluster_cli.services.database.restore_note import Note
 from cluster_node.backup import moved_repository
 from cluster_node.backup.backup import Backup, backup_tags, unfinished_tags
 from cluster_node.base.errors import BusyError
+from tests.unit.fake_caller import FakeCaller
 
 TOPOLOGY = """
 name: shop
@@ -283,7 +284,7 @@ class FakeNodes:
             raise ClusterError("binlogs are missing")
         return {}
 
-    def replace_data(self, _workspace: Any, request: RestoreRequest, **_: Any) -> RestoreResult:
+    def replace_data(self, _workspace: Any, request: RestoreRequest) -> RestoreResult:
         """Record the restore."""
         self.requests.append(request)
         return RestoreResult("main", "bak2", False, {"to": request.at or "where it was to go"})
@@ -306,7 +307,7 @@ def nodes(
     monkeypatch.setattr(
         rebuild.filesets,
         "restore_in_place",
-        lambda _workspace, name, _request, yes, absent: fake.files.append((name, yes and absent)),
+        lambda _workspace, name, request, absent: fake.files.append((name, request.yes and absent)),
     )
     return fake, rebuilt
 
@@ -321,8 +322,8 @@ def test_an_empty_database_is_restored_to_the_latest_position(
     fake, rebuilt = nodes
     fake.rows = [FULL, LOG, INCREMENTAL, LAST_LOG]
     expected = {"main": "was restored to 7-1-40", "books": BOOKS_MESSAGE, "site": "were never backed up"}
-    assert rebuild.restore(rebuilt, plain=True) == expected
-    assert fake.requests == [RestoreRequest("main", "7-1-40", "f", "bak2", plain=True)]
+    assert rebuild.restore(rebuilt) == expected
+    assert fake.requests == [RestoreRequest("main", "7-1-40", "f", "bak2", yes=True)]
     assert fake.commands == [RESUME_FILES], "backups of the database stay paused until its new history is marked"
 
 
@@ -331,11 +332,11 @@ def test_another_backup_is_used_if_the_best_one_is_unusable(
 ) -> None:
     fake, rebuilt = nodes
     fake.rows, fake.unusable_backup = [FULL, LOG, INCREMENTAL, LAST_LOG], "f"
-    rebuild.restore(rebuilt, plain=True)
+    rebuild.restore(rebuilt)
     assert [request.backup for request in fake.requests] == ["i"]
     fake.rows = [FULL]
     with pytest.raises(ClusterError, match="binlogs are missing"):
-        rebuild.restore(rebuilt, plain=True)
+        rebuild.restore(rebuilt)
 
 
 @pytest.mark.parametrize("replaced", [False, True], ids=["no copy since the mark", "copy of a new database"])
@@ -346,20 +347,20 @@ def test_an_empty_result_is_refused_if_older_backups_exist(
     newer = [backup_row("empty", "full", 6, 1, history="m")] if replaced else []
     fake.rows = [FULL, LOG, backup_row("m", "restored", 5, 0, replaced=replaced), *newer]
     with pytest.raises(ClusterError, match="unclear which backup"):
-        rebuild.restore(rebuilt, plain=True)
+        rebuild.restore(rebuilt)
     assert (fake.requests, fake.commands) == ([], [RESUME_FILES])
 
 
 def test_a_failed_restore_does_not_prevent_the_others(
-    nodes: tuple[FakeNodes, rebuild.RebuiltCluster], capsys: pytest.CaptureFixture[str]
+    nodes: tuple[FakeNodes, rebuild.RebuiltCluster], caller: FakeCaller
 ) -> None:
     fake, rebuilt = nodes
     fake.rows, fake.unusable_backup = [FULL, {"kind": "files", "files": "site", "database": "", "id": "s"}], "f"
     with pytest.raises(ClusterError, match="binlogs are missing"):
-        rebuild.restore(rebuilt, plain=True)
+        rebuild.restore(rebuilt)
     assert fake.files == [("site", True)]
     assert fake.commands == [RESUME_FILES], "the backups of the database stay paused"
-    output = capsys.readouterr().err
+    output = caller.text
     assert "main was not restored: binlogs are missing" in output
     assert "site were restored where they were missing" in output
 
@@ -370,7 +371,7 @@ def test_only_databases_of_the_repository_are_restored(nodes: tuple[FakeNodes, r
     assert rebuild.repository_databases(rebuilt) == ("main",)
     assert rebuild.repository_databases(other) == ("books",)
     fake.rows = [backup_row("b", "full", 1, 0, position=f"{UUID}:1-7") | {"database": "books"}]
-    results = rebuild.restore(other, plain=True)
+    results = rebuild.restore(other)
     assert results["main"] == "is not in this repository; it is backed up on bak1, bak2"
     assert [(request.database, request.backup, request.at) for request in fake.requests] == [
         ("books", "b", f"{UUID}:1-7")
@@ -380,7 +381,7 @@ def test_only_databases_of_the_repository_are_restored(nodes: tuple[FakeNodes, r
 def test_a_database_with_tables_is_not_restored(nodes: tuple[FakeNodes, rebuild.RebuiltCluster]) -> None:
     fake, rebuilt = nodes
     fake.rows, fake.tables = [FULL], 3
-    assert "was not changed" in rebuild.restore(rebuilt, plain=True)["main"]
+    assert "was not changed" in rebuild.restore(rebuilt)["main"]
     assert fake.requests == []
     assert fake.commands == [RESUME_DATABASE, RESUME_FILES]
 
@@ -391,7 +392,7 @@ def test_tables_that_an_application_created_are_not_mistaken_for_restored_data(
     fake, rebuilt = nodes
     fake.rows, fake.tables, fake.position = [FULL, LOG, INCREMENTAL, LAST_LOG], 3, "7-1-5"
     with pytest.raises(ClusterError, match="not the data of its backups") as caught:
-        rebuild.restore(rebuilt, plain=True)
+        rebuild.restore(rebuilt)
     assert "cluster restore main --to cluster" in caught.value.hint
     assert fake.requests == []
     assert fake.commands == [RESUME_FILES], "the backups of the database stay paused"
@@ -400,13 +401,13 @@ def test_tables_that_an_application_created_are_not_mistaken_for_restored_data(
 def test_a_finished_restore_is_not_repeated(nodes: tuple[FakeNodes, rebuild.RebuiltCluster]) -> None:
     fake, rebuilt = nodes
     fake.rows, fake.note = [FULL], Note("main", notes.RESTORED, "db1", "bak2", "7-1-10")
-    assert "was not changed" in rebuild.restore(rebuilt, plain=True)["main"]
+    assert "was not changed" in rebuild.restore(rebuilt)["main"]
     assert fake.requests == []
 
 
 def test_a_database_without_backups_stays_empty(nodes: tuple[FakeNodes, rebuild.RebuiltCluster]) -> None:
     fake, rebuilt = nodes
-    assert "never backed up" in rebuild.restore(rebuilt, plain=True)["main"]
+    assert "never backed up" in rebuild.restore(rebuilt)["main"]
     assert fake.requests == []
     assert fake.commands == [RESUME_DATABASE, RESUME_FILES]
 
@@ -414,10 +415,10 @@ def test_a_database_without_backups_stays_empty(nodes: tuple[FakeNodes, rebuild.
 def test_an_interrupted_restore_is_finished(nodes: tuple[FakeNodes, rebuild.RebuiltCluster]) -> None:
     fake, rebuilt = nodes
     fake.note, fake.tables = Note("main", notes.JOINING, "db1", "bak2", "7-1-40"), 3
-    assert rebuild.finish_restores(rebuilt, plain=True)["main"] == "was restored to where it was to go"
-    assert fake.requests == [RestoreRequest(name, node="bak2", plain=True) for name in ("main", "books")]
+    assert rebuild.finish_restores(rebuilt)["main"] == "was restored to where it was to go"
+    assert fake.requests == [RestoreRequest(name, node="bak2", yes=True) for name in ("main", "books")]
     fake.note = None
-    assert rebuild.finish_restores(rebuilt, plain=True) == {}
+    assert rebuild.finish_restores(rebuilt) == {}
 
 
 def test_typed_keys_are_not_shown(

@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.restore import run_restore
-from cluster_cli.operations.backups import in_place, one_table, statement_search
+from cluster_cli.operations.backups import in_place, one_table, restore, statement_search
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult
 from cluster_cli.services.database import sql
+from tests.unit.fake_caller import FakeCaller
 
 ROW = {"at": "2026-11-28T04:31:14", "gtid": "9-7-1750", "before": "9-7-1749", "text": "DELETE FROM kept"}
 WORKSPACE: Any = None
@@ -46,13 +46,11 @@ def test_a_failed_download_is_the_error_if_nothing_matches(monkeypatch: pytest.M
     assert "db1: disk error" in caught.value.why
 
 
-def test_several_matching_statements_are_shown(
-    found: list[dict[str, str]], capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_several_matching_statements_are_shown(found: list[dict[str, str]], caller: FakeCaller) -> None:
     found += [ROW, {**ROW, "gtid": "9-7-1700", "before": "9-7-1699"}]
     with pytest.raises(ClusterError, match="2 statements match"):
         statement_search.find_statement(WORKSPACE, RestoreRequest("main"), "delete", None)
-    assert "9-7-1750  --at 9-7-1749" in capsys.readouterr().err
+    assert "9-7-1750  --at 9-7-1749" in caller.text
     assert isinstance(
         statement_search.find_statement(WORKSPACE, RestoreRequest("main", dry=True), "delete", None), RestoreResult
     )
@@ -89,13 +87,13 @@ def test_an_interrupted_restore_continues_without_a_search(
         searched.append(pattern)
         return replace(request, at="9-7-1749")
 
-    monkeypatch.setattr(statement_search, "find_statement", search)
+    monkeypatch.setattr(restore, "find_statement", search)
     monkeypatch.setattr(in_place, "has_unfinished_restore", lambda *_: interrupted)
-    monkeypatch.setattr(in_place, "replace_data", lambda _workspace, request, _yes: continued.append(request))
-    options = {"yes": True, "discard": False, "undo": False, "delete_previous": False}
-    run_restore(WORKSPACE, RestoreRequest("main"), "cluster", ("drop table", None), None, **options)
+    monkeypatch.setattr(in_place, "replace_data", lambda _workspace, request: continued.append(request))
+    request = RestoreRequest("main", action="cluster", pattern="drop table")
+    restore.restore_database(WORKSPACE, request)
     assert searched == ([] if interrupted else ["drop table"])
-    assert continued == [RestoreRequest("main", at=None if interrupted else "9-7-1749")]
+    assert continued == [replace(request, at=None if interrupted else "9-7-1749")]
 
 
 def test_a_restored_table_gets_a_new_name() -> None:

@@ -21,6 +21,7 @@ from cluster_cli.runs.history import chain, rundir
 from cluster_cli.runs.history.journal import Journal
 from cluster_cli.runs.history.last_runs import build_merge_program, last_runs, store_on_nodes
 from cluster_cli.services.monitoring.last_runs import recent_runs
+from tests.unit.fake_caller import FakeCaller
 
 TEXT = """
 name: shop
@@ -149,18 +150,16 @@ def test_only_known_monitoring_nodes_get_the_runs(workspace: Workspace, nodes: l
 
 
 def test_a_run_is_recorded_on_nodes_and_survives_their_errors(
-    workspace: Workspace, nodes: list[tuple[str, str]], capsys: pytest.CaptureFixture[str]
+    workspace: Workspace, nodes: list[tuple[str, str]], caller: FakeCaller
 ) -> None:
     def fail() -> None:
-        with run.record_run(workspace, "verify", ["verify"], arguments={}, plain=True, skip_secrets=True):
+        with run.record_run(workspace, "verify", ["verify"], arguments={}, skip_secrets=True):
             raise ClusterError("no", code=Exit.VERIFY_FAILED)
 
-    with run.record_run(
-        workspace, "up", [run.CONTACT_STAGE], arguments={}, plain=True, skip_secrets=True
-    ) as current:
+    with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}, skip_secrets=True) as current:
         current.code = Exit.UNREACHABLE
     assert "node unreachable" in dict(nodes)["mon1"]
-    assert "mon2: this run was not recorded: no route to host" in capsys.readouterr().err
+    assert "mon2: this run was not recorded: no route to host" in caller.text
     with pytest.raises(ClusterError, match="no"):
         fail()
     assert "verify failed" in dict(nodes)["mon1"]
@@ -168,7 +167,7 @@ def test_a_run_is_recorded_on_nodes_and_survives_their_errors(
 
 def test_an_interrupted_run_does_not_wait_for_nodes(workspace: Workspace, nodes: list[tuple[str, str]]) -> None:
     def interrupt() -> None:
-        with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}, plain=True, skip_secrets=True):
+        with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}, skip_secrets=True):
             raise KeyboardInterrupt
 
     with pytest.raises(KeyboardInterrupt):
@@ -177,12 +176,12 @@ def test_an_interrupted_run_does_not_wait_for_nodes(workspace: Workspace, nodes:
 
 
 def test_local_errors_are_reported_in_one_line(
-    workspace: Workspace, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    workspace: Workspace, monkeypatch: pytest.MonkeyPatch, caller: FakeCaller
 ) -> None:
     def broken(*_: object, **__: object) -> ssh.CommandResult:
         raise OSError("no ssh here")
 
     monkeypatch.setattr(ssh, "run", broken)
-    with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}, plain=True, skip_secrets=True):
+    with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}, skip_secrets=True):
         pass
-    assert "monitoring: this run was not recorded: OSError: no ssh here" in capsys.readouterr().err
+    assert "monitoring: this run was not recorded: OSError: no ssh here" in caller.text

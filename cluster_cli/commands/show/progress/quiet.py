@@ -6,8 +6,8 @@ from types import TracebackType
 from typing import TextIO
 
 from cluster_cli.base.events import Event, RunEnded
-from cluster_cli.runs.progress.board import Board
-from cluster_cli.runs.progress.text import SafeStream, summary_line
+from cluster_cli.commands.show.progress.board import Board
+from cluster_cli.commands.show.progress.text import SafeStream, summary_line
 
 
 class Quiet:

@@ -5,17 +5,14 @@ import os
 import sys
 from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager
-from typing import Literal
 
-from cluster_cli.base.events import Listener
-from cluster_cli.runs.progress.board import Board
-from cluster_cli.runs.progress.lines import Lines
-from cluster_cli.runs.progress.quiet import Quiet
-from cluster_cli.runs.progress.waits import Waits
+from cluster_cli.base.events import Detail, Listener
+from cluster_cli.commands.show.progress.board import Board
+from cluster_cli.commands.show.progress.lines import Lines
+from cluster_cli.commands.show.progress.quiet import Quiet
+from cluster_cli.commands.show.progress.waits import Waits
 
-__all__ = ["Board", "Detail", "Lines", "create_progress_listener"]
-
-Detail = Literal["quiet", "waits", "verbose"] | None
+__all__ = ["Board", "Lines", "create_progress_listener"]
 
 
 def create_progress_listener(
@@ -45,6 +42,6 @@ def create_progress_listener(
     is_dumb_terminal = not stream.isatty() or os.environ.get("TERM", "dumb") in ("", "dumb", "unknown")
     if plain or is_dumb_terminal or detail == "verbose":
         return Lines(board, stream, verbose=detail == "verbose")
-    from cluster_cli.runs.progress.live import Live  # rich is loaded only if needed
+    from cluster_cli.commands.show.progress.live import Live  # rich is loaded only if needed
 
     return Live(board, stream)

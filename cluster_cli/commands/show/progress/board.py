@@ -5,6 +5,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Literal
 
+from cluster_cli.base.errors import EXIT_CODE_TEXTS
 from cluster_cli.base.events import (
     Event,
     RunEnded,
@@ -19,16 +20,6 @@ from cluster_cli.base.events import (
 from cluster_cli.runs.history.timing import task_label
 
 State = Literal["waiting", "running", "done", "failed"]
-
-EXIT_CODE_TEXTS = {
-    0: "done",
-    3: "changes pending",
-    4: "nodes unreachable",
-    5: "verification failed",
-    6: "nothing was changed: services are in use",
-    75: "lock unavailable or lost",
-    130: "interrupted",
-}
 
 
 @dataclass(frozen=True)

@@ -1,8 +1,8 @@
 """Show only long waits and the summary, for a run that is one step of a longer command."""
 
 from cluster_cli.base.events import Event, RunEnded
-from cluster_cli.runs.progress.lines import Lines
-from cluster_cli.runs.progress.text import strip_controls, summary_line
+from cluster_cli.commands.show.progress.lines import Lines
+from cluster_cli.commands.show.progress.text import strip_controls, summary_line
 
 
 class Waits(Lines):

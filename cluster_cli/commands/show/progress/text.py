@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import TextIO
 
 from cluster_cli.base.counts import count
+from cluster_cli.commands.show.progress.board import Board, Failure, State
 from cluster_cli.runs.history.timing import duration_text
-from cluster_cli.runs.progress.board import Board, Failure, State
 
 _ESCAPES = re.compile(r"\x1b(\[[0-9;?]*[ -/]*[@-~]|\][^\x07\x1b]*(\x07|\x1b\\)?|.)?")
 _CONTROLS = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]")

@@ -3,8 +3,8 @@
 import io
 
 from cluster_cli.base.events import RunStarted, StageStarted, Step
-from cluster_cli.runs.progress.board import Board
-from cluster_cli.runs.progress.waits import Waits
+from cluster_cli.commands.show.progress.board import Board
+from cluster_cli.commands.show.progress.waits import Waits
 
 
 def test_only_a_long_wait_is_shown() -> None:

@@ -7,15 +7,15 @@ from types import TracebackType
 from typing import TextIO
 
 from cluster_cli.base.events import Event, RunEnded, StageEnded, StageStarted, Step, TaskEnded, TestEnded
-from cluster_cli.runs.history.timing import duration_text, task_label
-from cluster_cli.runs.progress.board import Board, Stage
-from cluster_cli.runs.progress.text import (
+from cluster_cli.commands.show.progress.board import Board, Stage
+from cluster_cli.commands.show.progress.text import (
     SafeStream,
     abbreviate_names,
     failure_heading,
     strip_controls,
     summary_line,
 )
+from cluster_cli.runs.history.timing import duration_text, task_label
 
 HEARTBEAT_SECONDS = 15.0
 

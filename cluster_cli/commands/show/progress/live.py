@@ -11,9 +11,8 @@ from rich.live import Live as Redrawn
 from rich.text import Text
 
 from cluster_cli.base.events import Event, RunEnded
-from cluster_cli.runs.history.timing import duration_text
-from cluster_cli.runs.progress.board import Board, Failure, Stage, State
-from cluster_cli.runs.progress.text import (
+from cluster_cli.commands.show.progress.board import Board, Failure, Stage, State
+from cluster_cli.commands.show.progress.text import (
     SafeStream,
     Symbols,
     failure_heading,
@@ -22,6 +21,7 @@ from cluster_cli.runs.progress.text import (
     summary_line,
     symbols_for,
 )
+from cluster_cli.runs.history.timing import duration_text
 
 STYLES: dict[State, str] = {"waiting": "dim", "running": "bold cyan", "done": "green", "failed": "bold red"}
 MESSAGE_LINES = 3

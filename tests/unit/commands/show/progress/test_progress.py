@@ -17,9 +17,9 @@ from cluster_cli.base.events import (
     TaskStarted,
     TestEnded,
 )
-from cluster_cli.runs.progress import Board, Lines, create_progress_listener
-from cluster_cli.runs.progress.live import Live
-from cluster_cli.runs.progress.text import SafeStream, strip_controls
+from cluster_cli.commands.show.progress import Board, Lines, create_progress_listener
+from cluster_cli.commands.show.progress.live import Live
+from cluster_cli.commands.show.progress.text import SafeStream, strip_controls
 
 STARTED = RunStarted("r1", "shop", "up", ("base", "web", "verify"), ("lb1", "web1", "web2"))
 BASE: list[Event] = [STARTED, StageStarted("base", "Base system"), StageEnded("base", 4.0, 14, 0, 0)]
