@@ -133,18 +133,14 @@ def revoke(context: click.Context, cluster: Path, what: str) -> None:
     If a node is unreachable, the exit code is 4. The next `cluster up`
     installs the list of revoked certificates on that node.
     """
-    from cluster_cli.commands.show.run import show_errors
     from cluster_cli.operations.revocation import revoke as apply
-    from cluster_cli.render.workspace import Workspace, short_path
-    from cluster_cli.runs.outcome import collect_errors
+    from cluster_cli.render.workspace import Workspace
     from cluster_cli.security.access import grants
 
     workspace = Workspace.open(cluster)
     entries = grants.entries_to_revoke(workspace, what)
     print_entries(entries, what)
-    run, outcome = apply(workspace, entries)
-    show_errors(collect_errors(outcome, run.folder, short_path(workspace)))
-    context.exit(int(outcome.code))
+    context.exit(int(apply(workspace, entries)))
 
 
 def print_entries(entries: Sequence[str], target: str) -> None:

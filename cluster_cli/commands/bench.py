@@ -2,6 +2,7 @@
 
 import json
 from pathlib import Path
+from typing import Any
 
 import click
 
@@ -44,19 +45,7 @@ MIN_SECONDS, MAX_SECONDS, MAX_CONNECTIONS = 3, 300, 256
 @plain_option
 @output_option
 @click.pass_context
-def command(
-    context: click.Context,
-    name: str | None,
-    cluster: Path,
-    seconds: int,
-    connections: int,
-    path: str,
-    only_load: bool,
-    clients_on: str | None,
-    force: bool,
-    yes: bool,
-    output: str,
-) -> None:
+def command(context: click.Context, /, name: str | None, cluster: Path, output: str, **options: Any) -> None:
     """Measure the throughput, latency and failed requests of TARGET under load. Without TARGET, list the targets.
 
     TARGET is a database, a web server, or a load balancer's frontend. During
@@ -77,13 +66,8 @@ def command(
     from cluster_cli.commands.show.bench import bench_result, next_step, target_list
     from cluster_cli.commands.show.console import show
     from cluster_cli.operations.bench import targets
-    from cluster_cli.operations.bench.bench import HTML_FILE, bench
-    from cluster_cli.operations.bench.generator import refuse_missing
-    from cluster_cli.operations.bench.measure import Settings
-    from cluster_cli.operations.bench.result import DRAIN, NORMAL, RELOAD
-    from cluster_cli.operations.drills.consent import confirm_action, refuse_unhealthy
+    from cluster_cli.operations.bench.bench import BenchRequest, run_bench
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
     all_targets = targets.list_targets(workspace)
@@ -94,22 +78,11 @@ def command(
             show(target_list(all_targets))
         return
     target = targets.find_target(all_targets, name)
-    host = workspace.host(clients_on) if clients_on else None
-    if host:
-        targets.refuse_serving_node(workspace.topology, target, host.name)
-    settings = Settings(connections, seconds, host, only_load, targets.validate_path(path))
-    if not force:
-        refuse_unhealthy(workspace, "the load")
-    refuse_missing("sysbench" if target.database else "wrk", host)
-    confirm_action(workspace, targets.confirmation_warning(target, only_load=only_load), force=False, yes=yes)
-    arguments = {"target": name, "seconds": seconds, "connections": connections}
-    stages = [NORMAL] if only_load or not target.balancer else [NORMAL, RELOAD, DRAIN]
-    with record_run(workspace, "bench", stages, arguments=arguments) as run:
-        document = bench(run, target, settings)
+    result = run_bench(workspace, BenchRequest(name, **options))
     if output == "json":
-        click.echo(json.dumps(document, indent=1))
+        click.echo(json.dumps(result.document, indent=1))
     else:
-        show(bench_result(document))
-        click.echo(f"report: {run.folder.path / HTML_FILE}", err=True)
-        click.echo(f"next: {next_step(workspace, target, document)}", err=True)
-    context.exit(int(run.code))
+        show(bench_result(result.document))
+        click.echo(f"report: {result.report}", err=True)
+        click.echo(f"next: {next_step(workspace, target, result.document)}", err=True)
+    context.exit(result.code)

@@ -98,25 +98,11 @@ def renew(
     cluster certs renew edge-secure -n lb1 -C shop           renew one certificate on one node now
     """
     from cluster_cli.commands.show.run import show_summary
-    from cluster_cli.operations.renewal import certificate_stages, refuse_unknown_certificates
-    from cluster_cli.operations.renewal import renew as renew_them
-    from cluster_cli.operations.up import CONTACT, VERIFY
-    from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.outcome import report_outcome
-    from cluster_cli.runs.run import record_run
+    from cluster_cli.operations.renewal import Renewal, renew_certificates
 
-    workspace = Workspace.open(cluster)
-    for name in nodes:
-        workspace.host(name)
-    refuse_unknown_certificates(workspace.inventory, nodes, names)
-    stage_names = [CONTACT, *(stage.name for stage in certificate_stages(workspace)), VERIFY]
-    arguments = {"nodes": nodes, "names": names, "force": force}
-    with record_run(workspace, "certs-renew", stage_names, arguments=arguments) as run:
-        outcome = renew_them(run, nodes=nodes, names=names, force=force or bool(names))
-        run.code = outcome.code
-    summary = report_outcome(workspace, run.folder, outcome)
+    summary = renew_certificates(cluster, Renewal(nodes, names, force))
     show_summary(summary, as_json=output == "json")
-    context.exit(int(outcome.code))
+    context.exit(summary.code)
 
 
 @command.command(short_help="Print the root CA certificate, for import on clients.")

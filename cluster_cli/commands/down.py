@@ -34,34 +34,22 @@ def command(context: click.Context, cluster: Path, yes: bool, detail: "Detail") 
     the next boot.
     """
     from cluster_cli.base.confirmation import confirm_name
-    from cluster_cli.commands.show.run import show_errors
-    from cluster_cli.commands.show.undone import show_undone
-    from cluster_cli.operations.down import destroy_nodes, remove_from_machines
-    from cluster_cli.operations.up import CONTACT
+    from cluster_cli.base.errors import Exit
+    from cluster_cli.operations.down import destroy_nodes, uninstall
     from cluster_cli.render.workspace import Workspace, short_path
-    from cluster_cli.runs.outcome import collect_errors
-    from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
     if workspace.topology.traits.creates_nodes:
         confirm_name(workspace.topology.name, "this deletes all nodes with their data", yes)
         removed = destroy_nodes(workspace, ignore_step if detail == "quiet" else print_step)
-        message = f"removed: {', '.join(removed)}" if removed else "nothing to remove"
-        click.echo(message)
-        if detail != "quiet":
-            click.echo(f"next: to create it again: cluster up {short_path(workspace)}", err=True)
-        return
-    confirm_name(workspace.topology.name, "this stops the services and removes what was installed", yes)
-    steps = [CONTACT, "remove"]
-    with record_run(workspace, "down", steps, arguments={}, detail=detail, skip_secrets=True) as run:
-        outcome, undone = remove_from_machines(run)
-        run.code = outcome.code
-    for node_result in undone:
-        show_undone(node_result)
-    show_errors(collect_errors(outcome, run.folder, short_path(workspace)))
+        click.echo(f"removed: {', '.join(removed)}" if removed else "nothing to remove")
+        code = Exit.OK
+    else:
+        confirm_name(workspace.topology.name, "this stops the services and removes what was installed", yes)
+        code, _ = uninstall(workspace, detail=detail)
     if detail != "quiet":
         click.echo(f"next: to create it again: cluster up {short_path(workspace)}", err=True)
-    context.exit(int(outcome.code))
+    context.exit(int(code))
 
 
 def print_step(node: str, text: str) -> None:

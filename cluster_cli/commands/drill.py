@@ -1,18 +1,14 @@
 """Define `cluster drill`, which injects faults and measures what clients notice."""
 
 import json
-from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
 
 import click
 
 from cluster_cli.commands.completion import node_names
 from cluster_cli.commands.options import cluster_option, output_option, plain_option, yes_option
-
-SEED_LIMIT = 1_000_000
-# The duration of a fault. MAX_SECONDS is low enough that a fault ends within a minute, even if the machine that
-# runs `cluster` fails.
-DEFAULT_SECONDS, MAX_SECONDS = 15, 45
+from cluster_cli.operations.drills.limits import MAX_SECONDS
 
 
 @click.command(short_help="Break something, and measure whether the cluster survives.")
@@ -66,20 +62,7 @@ DEFAULT_SECONDS, MAX_SECONDS = 15, 45
 @plain_option
 @output_option
 @click.pass_context
-def command(
-    context: click.Context,
-    names: tuple[str, ...],
-    cluster: Path,
-    everything: bool,
-    number: int | None,
-    seed: int | None,
-    seconds: int | None,
-    node: str | None,
-    clients_on: str | None,
-    force: bool,
-    yes: bool,
-    output: str,
-) -> None:
+def command(context: click.Context, /, cluster: Path, output: str, **options: Any) -> None:
     """Run a drill: inject a fault, and measure what clients notice. Without DRILL, list all drills.
 
     During the fault, test clients send requests to every frontend and
@@ -101,62 +84,25 @@ def command(
     cluster drill -C shop --all --node db3             run all drills with db3 as the target
     cluster drill -C shop --random 10                  run ten random drills
     """
-    from random import Random, SystemRandom
-
-    from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.commands.show.console import show
     from cluster_cli.commands.show.drill import drill_list, drill_results
-    from cluster_cli.operations.drills import catalogue
-    from cluster_cli.operations.drills.alerts import min_detectable_seconds
-    from cluster_cli.operations.drills.cause import Settings
-    from cluster_cli.operations.drills.consent import (
-        confirm_drills,
-        refuse_unhealthy,
-        refuse_unrunnable,
-        refuse_without_driver,
-    )
-    from cluster_cli.operations.drills.series import HTML_FILE, run_all
+    from cluster_cli.operations.drills.catalogue import drills_document
+    from cluster_cli.operations.drills.request import DrillRequest, available_drills, run_drills
     from cluster_cli.render.workspace import Workspace
-    from cluster_cli.runs.run import record_run
 
-    workspace = Workspace.open(cluster)
-    all_drills: Sequence[catalogue.Drill] = catalogue.list_drills(workspace.topology)
-    if node:
-        all_drills = catalogue.drills_on_node(all_drills, workspace.host(node).name, names)
-    if not (names or everything or number):
+    workspace, request = Workspace.open(cluster), DrillRequest(**options)
+    if not (request.names or request.everything or request.number):
+        drills = available_drills(workspace, request)
         if output == "json":
-            click.echo(json.dumps(catalogue.drills_document(all_drills), indent=1))
+            click.echo(json.dumps(drills_document(drills), indent=1))
         else:
-            show(drill_list(all_drills))
+            show(drill_list(drills))
         return
-    if bool(names) + everything + bool(number) > 1:
-        message = "use only one of DRILL, --all and --random"
-        raise ClusterError(message, hint="keep one of them, and remove the others", code=Exit.USAGE)
-    host = workspace.host(clients_on) if clients_on else None
-    if host:
-        refuse_without_driver(workspace.topology, host.name)
-    seed = SystemRandom().randrange(SEED_LIMIT) if seed is None else seed
-    selected = catalogue.select_drills(all_drills, names, number, seed)
-    refuse_unrunnable(selected, force=force)
-    needs_health = any(drill.fault.needs_health for drill in selected)
-    allowed_outage = workspace.topology.slo.outage // 1000  # the objective is in milliseconds
-    min_durations = (
-        max(drill.fault.seconds, min_detectable_seconds(workspace.topology, drill.fault)) for drill in selected
-    )
-    duration = seconds or min(MAX_SECONDS, max(DEFAULT_SECONDS, allowed_outage, *min_durations))
-    settings = Settings(duration, Random(seed), host, node)
-    if needs_health or not force:
-        refuse_unhealthy(workspace, can_force=not needs_health)
-    confirm_drills(workspace, selected, force=force, yes=yes)
-    stages = [drill.name for drill in selected]
-    description = stages[0] if len(stages) == 1 else f"{len(stages)} drills"
-    arguments = {"drill": description, "seed": seed, "seconds": duration}
-    with record_run(workspace, "drill", stages, arguments=arguments) as run:
-        document = run_all(run, selected, settings, seed=seed, force=force)
+    result = run_drills(workspace, request)
     if output == "json":
-        click.echo(json.dumps(document, indent=1))
+        click.echo(json.dumps(result.document, indent=1))
     else:
-        show(drill_results(document))
-        click.echo(f"seed: {seed}", err=True)
-        click.echo(f"report: {run.folder.path / HTML_FILE}", err=True)
-    context.exit(int(run.code))
+        show(drill_results(result.document))
+        click.echo(f"seed: {result.document['seed']}", err=True)
+        click.echo(f"report: {result.report}", err=True)
+    context.exit(result.code)

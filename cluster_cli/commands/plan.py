@@ -79,32 +79,18 @@ def command(
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.plan import show_plan
     from cluster_cli.commands.show.replaced import show_replaced
-    from cluster_cli.commands.show.run import show_errors
-    from cluster_cli.operations import plan as planning
-    from cluster_cli.render.stages import selected_stages
+    from cluster_cli.operations.plan import PlanRequest, make_plan
     from cluster_cli.render.workspace import Workspace, short_path
-    from cluster_cli.runs.outcome import collect_errors
-    from cluster_cli.runs.run import record_run
 
     workspace = Workspace.open(cluster)
-    for name in nodes:
-        workspace.host(name)
-    names = [stage.name for stage in selected_stages(set(workspace.render().groups()), only, workspace.stages)]
-    run_stages = planning.plan_stage_names(names, lab=workspace.topology.traits.creates_nodes)
-    arguments = {"nodes": nodes, "only": only}
-    with record_run(workspace, "plan", run_stages, arguments=arguments, detail=detail) as run:
-        plan = planning.compute_plan(run, only=only, nodes=nodes, full=full)
-        run.code = plan.outcome.code
-        if run.code == Exit.OK and plan.changes:
-            run.code = Exit.CHANGES_PENDING
-    show_errors(collect_errors(plan.outcome, run.folder, short_path(workspace)))
+    plan = make_plan(workspace, PlanRequest(nodes, only, full, detail))
     if output == "json":
         rows = [asdict(change) for change in plan.changes]
         replaced = [service.document() for service in plan.replaced]
-        document = {"schema_version": 1, "code": int(run.code), "changes": rows, "replaced": replaced}
+        document = {"schema_version": 1, "code": int(plan.code), "changes": rows, "replaced": replaced}
         click.echo(json.dumps(document, indent=1))
     else:
         show_replaced(plan.replaced)
-        complete = plan.outcome.code == Exit.OK
+        complete = plan.code in (Exit.OK, Exit.CHANGES_PENDING)
         show_plan(plan.changes, short_path(workspace), diff=diff, detail=detail, complete=complete)
-    context.exit(int(run.code))
+    context.exit(int(plan.code))

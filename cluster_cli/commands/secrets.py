@@ -106,30 +106,20 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool) -> 
     cluster secrets rotate ssh_user_authority -C shop        operators then need new certificates
     cluster secrets rotate cache_sessions.shop --keep-old    both passwords work for now
     """
-    from cluster_cli.base.errors import Exit
-    from cluster_cli.commands.show.rotation import rotate_step
+    from cluster_cli.operations.rotation import Rotation, rotate_secret
     from cluster_cli.render.workspace import Workspace, short_path
-    from cluster_cli.security.secrets import rotate as rotation
-    from cluster_cli.security.secrets.secret import Step
-    from cluster_cli.security.secrets.store import Secrets
 
     workspace = Workspace.open(cluster)
-    declaration = rotation.require_rotatable(workspace, name)
-    secrets = Secrets.open(workspace.paths.secrets, workspace.topology.name)
-    step: Step | None = rotation.current_step(secrets, declaration)
+    result = rotate_secret(workspace, Rotation(name, keep_old, context.obj.debug))
     continue_command = f"cluster secrets rotate {name} -C {short_path(workspace)}"
-    while step:
-        click.echo(f"{name}: {rotation.STEP_DESCRIPTIONS[step]}", err=True)
-        code = rotate_step(workspace, declaration, step, debug=context.find_root().obj.debug)
-        if code != Exit.OK:
-            click.echo(f"next: the rotation stopped at this step; continue with: {continue_command}", err=True)
-            context.exit(int(code))
-        if keep_old and step == "use":  # leave this step unfinished, so that both values stay valid after `up`
-            click.echo(f"{name} has a new value, and the old one still works")
-            click.echo(f"next: use the new value in your applications, then: {continue_command}", err=True)
-            return
-        step = rotation.complete_step(secrets, declaration)
-    click.echo(f"{name} has a new value")
+    if result.code:
+        click.echo(f"next: the rotation stopped at this step; continue with: {continue_command}", err=True)
+    elif result.is_complete:
+        click.echo(f"{name} has a new value")
+    else:
+        click.echo(f"{name} has a new value, and the old one still works")
+        click.echo(f"next: use the new value in your applications, then: {continue_command}", err=True)
+    context.exit(int(result.code))
 
 
 @command.command(short_help="Encrypt the secrets file with a new key.")

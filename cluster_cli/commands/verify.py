@@ -56,36 +56,13 @@ def command(
     """
     import shutil
 
-    from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.commands.show.run import show_summary
-    from cluster_cli.operations.up import VERIFY, verify_run
-    from cluster_cli.providers.lifecycle import is_down
-    from cluster_cli.render.workspace import Workspace, short_path
-    from cluster_cli.runs.outcome import Outcome, report_outcome
-    from cluster_cli.runs.run import record_run
+    from cluster_cli.operations.verify import Verification, verify
 
-    workspace = Workspace.open(cluster)
-    for name in nodes:
-        workspace.host(name)
-    for role in roles:
-        role_nodes = [host.name for host in workspace.group(role)]
-        if nodes and not set(role_nodes) & set(nodes):
-            message = f"{' and '.join(nodes)} {'does' if len(nodes) == 1 else 'do'} not have the role {role}"
-            raise ClusterError(
-                message, hint=f"these nodes have the role: {', '.join(role_nodes)}", code=Exit.USAGE
-            )
-    if output != "json" and not junit and is_down(workspace):  # one error, instead of a failure for each check
-        raise ClusterError(
-            f"the {workspace.topology.traits.noun} {workspace.topology.name} is down",
-            hint=f"start it: cluster up {short_path(workspace)}",
-            code=Exit.VERIFY_FAILED,
-        )
-    arguments = {"nodes": nodes, "roles": roles}
-    with record_run(workspace, "verify", [VERIFY], arguments=arguments, detail=detail) as run:
-        outcome = Outcome(verified=verify_run(run, nodes, roles))
-        run.code = outcome.code
+    summary = verify(
+        cluster, Verification(nodes, roles, even_if_down=output == "json" or bool(junit), detail=detail)
+    )
     if junit:
-        shutil.copyfile(run.folder.path / "junit.xml", junit)
-    summary = report_outcome(workspace, run.folder, outcome)
+        shutil.copyfile(Path(summary.document["report"]).with_name("junit.xml"), junit)
     show_summary(summary, as_json=output == "json", detail=detail, show_checks=True)
-    context.exit(int(outcome.code))
+    context.exit(summary.code)

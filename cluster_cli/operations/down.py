@@ -3,17 +3,19 @@
 import json
 from collections.abc import Sequence
 
-from cluster_cli.base.events import Event, TaskEnded, Uninstalled, fan_out
+from cluster_cli.base.caller import emit
+from cluster_cli.base.errors import Exit
+from cluster_cli.base.events import Detail, Event, TaskEnded, Uninstalled, fan_out
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.nodes.lock.nodes import refuse_busy
-from cluster_cli.operations.up import contact_all
+from cluster_cli.operations.up import CONTACT, contact_all
 from cluster_cli.providers.interface import Notify
 from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.stages import REMOVE_STAGE, RETIRE_STAGE
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.outcome import Outcome
-from cluster_cli.runs.run import Run, record_command
+from cluster_cli.runs.outcome import Outcome, report_errors
+from cluster_cli.runs.run import Run, record_command, record_run
 from cluster_cli.runs.runner import converge
 
 
@@ -26,6 +28,21 @@ def destroy_nodes(workspace: Workspace, notify: Notify) -> list[str]:
         removed = provider.destroy(notify)
         workspace.paths.known_hosts.unlink(missing_ok=True)
     return removed
+
+
+def uninstall(
+    workspace: Workspace, nodes: Sequence[str] = (), detail: Detail = None
+) -> tuple[Exit, list[Uninstalled]]:
+    """Uninstall the cluster from `nodes`, by default from all. Return the exit code and the reports."""
+    verb, arguments = ("node-remove", {"nodes": nodes}) if nodes else ("down", {})
+    stages = [CONTACT, REMOVE_STAGE.name]
+    with record_run(workspace, verb, stages, arguments=arguments, detail=detail, skip_secrets=not nodes) as run:
+        outcome, undone = remove_from_machines(run, nodes)
+        run.code = outcome.code
+    for node_result in undone:
+        emit(node_result)
+    report_errors(workspace, run.folder, outcome)
+    return outcome.code, undone
 
 
 def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, list[Uninstalled]]:

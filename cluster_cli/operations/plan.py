@@ -3,7 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from cluster_cli.base.events import Event, TaskEnded
+from cluster_cli.base.errors import Exit
+from cluster_cli.base.events import Detail, Event, TaskEnded
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect_nodes
 from cluster_cli.operations.existing.services import ReplacedService
@@ -11,10 +12,11 @@ from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.up import CONTACT, apply, contact_all
 from cluster_cli.providers.interface import RUNNING
 from cluster_cli.providers.loading import open_provider
-from cluster_cli.render.stages import LAB, stages_for
+from cluster_cli.render.stages import LAB, selected_stages, stages_for
+from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state.work import plan_work
-from cluster_cli.runs.outcome import Outcome
-from cluster_cli.runs.run import Run
+from cluster_cli.runs.outcome import Outcome, report_errors
+from cluster_cli.runs.run import Run, record_run
 from cluster_cli.security.certificates.cluster_certificates import refuse_bad_certificates
 from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
 from cluster_cli.security.secrets.playbook_secrets import refuse_role_variables
@@ -40,42 +42,68 @@ class Change:
 
 
 @dataclass(frozen=True)
+class PlanRequest:
+    """The request to compare the nodes with the topology.
+
+    Attributes:
+        nodes: The nodes to check. If it is empty, all are checked.
+        only: The stages to check. If it is empty, all are checked.
+        full: Whether to check every role, even those whose inputs have not changed since the last run.
+    """
+
+    nodes: Sequence[str] = ()
+    only: Sequence[str] = ()
+    full: bool = False
+    detail: Detail = None
+
+
+@dataclass(frozen=True)
 class Plan:
     """What `up` would do.
 
     Attributes:
         changes: All changes that `up` would make.
-        outcome: The errors and the unreachable nodes of the run in check mode.
+        code: The exit code.
         replaced: The services in use that `up` would replace.
     """
 
     changes: tuple[Change, ...]
-    outcome: Outcome
+    code: Exit
     replaced: tuple[ReplacedService, ...] = ()
 
 
-def compute_plan(run: Run, *, only: Sequence[str] = (), nodes: Sequence[str] = (), full: bool = False) -> Plan:
-    """Compare every node with the topology. Raises ClusterError if no node can be checked.
+def make_plan(workspace: Workspace, request: PlanRequest) -> Plan:
+    """Compute the plan in a recorded run, and report the run's errors."""
+    for name in request.nodes:
+        workspace.host(name)
+    stages = selected_stages(set(workspace.render().groups()), request.only, workspace.stages)
+    names = [*([LAB] if workspace.topology.traits.creates_nodes else []), CONTACT, EXISTING]
+    names += [stage.name for stage in stages]
+    arguments = {"nodes": request.nodes, "only": request.only}
+    with record_run(workspace, "plan", names, arguments=arguments, detail=request.detail) as run:
+        outcome = Outcome()
+        plan = compute_plan(run, request, outcome)
+        run.code = plan.code
+    report_errors(workspace, run.folder, outcome)
+    return plan
 
-    Args:
-        only: The stages to check. If it is empty, all are checked.
-        nodes: The nodes to check. If it is empty, all are checked.
-        full: Whether to check every role, even those whose inputs have not changed since the last run.
-    """
+
+def compute_plan(run: Run, request: PlanRequest, outcome: Outcome) -> Plan:
+    """Compare the nodes with the topology, and add failures to `outcome`. Raises ClusterError if none answers."""
+    nodes = request.nodes
     refuse_bad_certificates(run.workspace)
     refuse_missing_secrets(run.workspace)
     refuse_role_variables(run.workspace.topology, run.workspace.paths)
     changes = node_changes(run)
-    outcome = Outcome()
     absent = {change.node for change in changes}
     selected = [
         name for name in run.workspace.topology.nodes if name not in absent and (not nodes or name in nodes)
     ]
     if not selected:
-        return Plan(tuple(changes), outcome)
+        return Plan(tuple(changes), Exit.CHANGES_PENDING if changes else Exit.OK)
     reachable = contact_all(run, outcome, selected)
     inventory = run.workspace.render()
-    stages = stages_for(set(inventory.groups()), tuple(only), run.workspace.stages)
+    stages = stages_for(set(inventory.groups()), tuple(request.only), run.workspace.stages)
     existing = inspect_nodes(run, reachable, [stage.name for stage in stages])
     changes += [Change(item.node, EXISTING, item.text, action=item.action) for item in existing.initial_data]
     changes += [Change(name, LAB, "remove the node", action=REMOVE) for name in removed_nodes(run.workspace)]
@@ -84,9 +112,10 @@ def compute_plan(run: Run, *, only: Sequence[str] = (), nodes: Sequence[str] = (
         if isinstance(event, TaskEnded) and event.status == "changed":
             changes.append(Change(event.node, event.stage, event.task, event.diff, event.message))
 
-    work = plan_work(run, inventory, existing.states, full=full)
+    work = plan_work(run, inventory, existing.states, full=request.full)
     outcome.converged = apply(run, work, stages, reachable, check=True, listener=record_change)
-    return Plan(tuple(changes), outcome, existing.replaced)
+    code = Exit.CHANGES_PENDING if changes and outcome.code == Exit.OK else outcome.code
+    return Plan(tuple(changes), code, existing.replaced)
 
 
 def node_changes(run: Run) -> list[Change]:
@@ -102,8 +131,3 @@ def node_changes(run: Run) -> list[Change]:
         for name in run.workspace.topology.nodes
         if states.get(name) != RUNNING
     ]
-
-
-def plan_stage_names(run_stages: Sequence[str], *, lab: bool) -> list[str]:
-    """Return the names of all stages of a plan, for the progress display."""
-    return [*([LAB] if lab else []), CONTACT, EXISTING, *run_stages]

@@ -1,19 +1,43 @@
 """Renew certificates, and apply only the stages that use them."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.events import RunSummary
 from cluster_cli.contract.host import Host
 from cluster_cli.operations.acme_certificates import order_due
-from cluster_cli.operations.up import contact_all, make_secrets, verify_run
+from cluster_cli.operations.up import CONTACT, VERIFY, contact_all, make_secrets, verify_run
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.stages import CERTIFICATE_STAGES, Stage, stages_for
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.outcome import Outcome
-from cluster_cli.runs.run import Run
+from cluster_cli.runs.outcome import Outcome, report_outcome
+from cluster_cli.runs.run import Run, record_run
 from cluster_cli.runs.runner import converge
 from cluster_cli.topology.problems import did_you_mean
+
+
+@dataclass(frozen=True)
+class Renewal:
+    """The request to renew certificates. Without `names` and `force`, only those that are due are renewed."""
+
+    nodes: Sequence[str] = ()
+    names: Sequence[str] = ()
+    force: bool = False
+
+
+def renew_certificates(cluster: Path, request: Renewal) -> RunSummary:
+    """Renew certificates in a recorded run, and write a report."""
+    workspace = Workspace.open(cluster)
+    for name in request.nodes:
+        workspace.host(name)
+    refuse_unknown_certificates(workspace.inventory, request.nodes, request.names)
+    stage_names = [CONTACT, *(stage.name for stage in certificate_stages(workspace)), VERIFY]
+    with record_run(workspace, "certs-renew", stage_names, arguments=asdict(request)) as run:
+        outcome = renew(run, nodes=request.nodes, names=request.names, force=request.force or bool(request.names))
+        run.code = outcome.code
+    return report_outcome(workspace, run.folder, outcome)
 
 
 def certificate_stages(workspace: Workspace) -> tuple[Stage, ...]:

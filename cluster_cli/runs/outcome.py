@@ -1,13 +1,14 @@
 """Turn the result of a run into a JSON summary, a report and error messages."""
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from cluster_cli.base.caller import emit
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.events import RunSummary, TaskEnded
+from cluster_cli.base.events import RunSummary, StepFailed, TaskEnded
 from cluster_cli.base.files import write_private
 from cluster_cli.render.picture import build_picture, endpoints
 from cluster_cli.render.stages import COORDINATED_STAGES
@@ -49,6 +50,15 @@ class Outcome:
     def done(self) -> bool:
         """Whether the run finished on all nodes. This can be true after a failure in a stage with `may_fail`."""
         return not (self.converged.stopped or self.unreachable or self.converged.unreachable)
+
+
+@dataclass(frozen=True)
+class Measured:
+    """The result of a drill or a benchmark: the exit code, the JSON document, and the path of the HTML report."""
+
+    code: int
+    document: Mapping[str, Any]
+    report: str
 
 
 def report_outcome(workspace: Workspace, run: RunDir, outcome: Outcome) -> RunSummary:
@@ -112,6 +122,12 @@ def write_report(workspace: Workspace, run: RunDir) -> Path:
     chain.append_record(chain.history_path(workspace.paths.state), "reported", details)
     write_private(run.path / "report.html", report.to_html(document))
     return run.path / "report.html"
+
+
+def report_errors(workspace: Workspace, run: RunDir, outcome: Outcome) -> None:
+    """Pass the failures of a run to the caller."""
+    if errors := collect_errors(outcome, run, short_path(workspace)):
+        emit(StepFailed([str(error) for error in errors]))
 
 
 def collect_errors(outcome: Outcome, run: RunDir, cluster: str) -> list[ClusterError]:

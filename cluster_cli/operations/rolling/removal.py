@@ -4,11 +4,10 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from functools import partial, reduce
 
-from cluster_cli.base.caller import emit, tell
+from cluster_cli.base.caller import tell
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.events import StepFailed
-from cluster_cli.operations.down import remove_from_machines
+from cluster_cli.operations import down
 from cluster_cli.operations.nodes_in_use import (
     refuse_backup_nodes,
     refuse_primaries,
@@ -18,18 +17,13 @@ from cluster_cli.operations.nodes_in_use import (
 from cluster_cli.operations.rolling.changes import Options, Result, apply_topology, report_diff
 from cluster_cli.operations.rolling.traffic import release_virtual_ips
 from cluster_cli.operations.topology_change import Refusal, prepare_change
-from cluster_cli.operations.up import CONTACT
 from cluster_cli.operations.upgrade.losses import data_only_on_node
 from cluster_cli.operations.upgrade.safety import add_node_hint
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.node_edits.removing import remove, remove_references, remove_services
 from cluster_cli.render.workspace import Workspace, short_path
-from cluster_cli.runs.outcome import collect_errors
-from cluster_cli.runs.run import record_run
 from cluster_cli.topology.by_node import databases
 from cluster_cli.topology.model import Topology
-
-STAGE = "remove"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -197,17 +191,9 @@ def has_backend_server(topology: Topology, nodes: Sequence[str]) -> bool:
 
 def uninstall(nodes: Sequence[str], options: Options, result: Result) -> bool:
     """Uninstall the cluster from the nodes' machines, as `cluster down` does. Return whether that succeeded."""
-    workspace = Workspace.open(options.cluster)
-    with record_run(workspace, "node-remove", [CONTACT, STAGE], arguments={"nodes": nodes}) as run:
-        outcome, undone = remove_from_machines(run, nodes)
-        run.code = outcome.code
+    result.code, undone = down.uninstall(Workspace.open(options.cluster), nodes)
     result.uninstalled += map(asdict, undone)
-    for node_result in undone:
-        emit(node_result)
-    if errors := collect_errors(outcome, run.folder, short_path(workspace)):
-        emit(StepFailed([str(error) for error in errors]))
-    result.code = outcome.code
-    return outcome.code == Exit.OK
+    return result.code == Exit.OK
 
 
 def report_remaining(result: Result) -> None:

@@ -69,7 +69,7 @@ def test_an_unhealthy_cluster_needs_force(
 
     hypervisor.states["a"] = "running"
     monkeypatch.setattr(consent, "gather", lambda *_: {"problems": ["b is unreachable"], "nodes": {}})
-    monkeypatch.setattr(consent, "confirm_drills", confirm)
+    monkeypatch.setattr("cluster_cli.operations.drills.request.confirm_drills", confirm)
     assert expected in str(drill(folder, "database/main/node-killed", *words).exception)
 
 

@@ -8,9 +8,9 @@ from click.testing import CliRunner
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.keys import hexadecimal_key
 from cluster_cli.commands.main import Session, cluster
-from cluster_cli.commands.show import rotation
 from cluster_cli.commands.show.secrets import rotation_note, secrets_document
 from cluster_cli.contract.declarations import SecretDeclaration
+from cluster_cli.operations import rotation
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets import rotate
 from cluster_cli.security.secrets.declared import DECLARATIONS_BY_NAME, needed_secrets

@@ -1,0 +1,82 @@
+"""Select the drills that a request names, check that they may run, and run them."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from random import Random, SystemRandom
+
+from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.operations.drills import catalogue
+from cluster_cli.operations.drills.alerts import min_detectable_seconds
+from cluster_cli.operations.drills.cause import Settings
+from cluster_cli.operations.drills.consent import (
+    confirm_drills,
+    refuse_unhealthy,
+    refuse_unrunnable,
+    refuse_without_driver,
+)
+from cluster_cli.operations.drills.limits import DEFAULT_SECONDS, MAX_SECONDS
+from cluster_cli.operations.drills.series import HTML_FILE, run_all
+from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.outcome import Measured
+from cluster_cli.runs.run import record_run
+
+SEED_LIMIT = 1_000_000
+
+
+@dataclass(frozen=True)
+class DrillRequest:
+    """The request to run the drills in `names`, all drills (`everything`), or a `number` of random drills.
+
+    Attributes:
+        seconds: The duration of each fault; None for a duration that suits the drills.
+        node: The node that gets the faults.
+        clients_on: The node that runs the test clients, instead of this machine.
+    """
+
+    names: Sequence[str] = ()
+    everything: bool = False
+    number: int | None = None
+    seed: int | None = None
+    seconds: int | None = None
+    node: str | None = None
+    clients_on: str | None = None
+    force: bool = False
+    yes: bool = False
+
+
+def available_drills(workspace: Workspace, request: DrillRequest) -> Sequence[catalogue.Drill]:
+    """Return the drills of the cluster, or those of the requested node."""
+    drills = catalogue.list_drills(workspace.topology)
+    if request.node:
+        return catalogue.drills_on_node(drills, workspace.host(request.node).name, request.names)
+    return drills
+
+
+def run_drills(workspace: Workspace, request: DrillRequest) -> Measured:
+    """Run the requested drills, after the user has confirmed them if that is needed."""
+    all_drills = available_drills(workspace, request)
+    if bool(request.names) + request.everything + bool(request.number) > 1:
+        message = "use only one of DRILL, --all and --random"
+        raise ClusterError(message, hint="keep one of them, and remove the others", code=Exit.USAGE)
+    host = workspace.host(request.clients_on) if request.clients_on else None
+    if host:
+        refuse_without_driver(workspace.topology, host.name)
+    seed = SystemRandom().randrange(SEED_LIMIT) if request.seed is None else request.seed
+    selected = catalogue.select_drills(all_drills, request.names, request.number, seed)
+    refuse_unrunnable(selected, force=request.force)
+    needs_health = any(drill.fault.needs_health for drill in selected)
+    allowed_outage = workspace.topology.slo.outage // 1000  # the objective is in milliseconds
+    min_durations = (
+        max(drill.fault.seconds, min_detectable_seconds(workspace.topology, drill.fault)) for drill in selected
+    )
+    duration = request.seconds or min(MAX_SECONDS, max(DEFAULT_SECONDS, allowed_outage, *min_durations))
+    settings = Settings(duration, Random(seed), host, request.node)
+    if needs_health or not request.force:
+        refuse_unhealthy(workspace, can_force=not needs_health)
+    confirm_drills(workspace, selected, force=request.force, yes=request.yes)
+    stages = [drill.name for drill in selected]
+    description = stages[0] if len(stages) == 1 else f"{len(stages)} drills"
+    arguments = {"drill": description, "seed": seed, "seconds": duration}
+    with record_run(workspace, "drill", stages, arguments=arguments) as run:
+        document = run_all(run, selected, settings, seed=seed, force=request.force)
+    return Measured(int(run.code), document, str(run.folder.path / HTML_FILE))
