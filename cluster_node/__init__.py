@@ -1,1 +1,1 @@
-"""Programs that run on the nodes. Ansible roles install each program with the modules that it imports."""
+"""Programs that run on the nodes. Roles install each with the modules that it imports, except those in `sent`."""

@@ -7,7 +7,8 @@ from pathlib import Path
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
-from cluster_cli.nodes import collector, sessions, ssh
+from cluster_cli.nodes import sessions, ssh
+from cluster_node.sent import collector
 
 COMMAND_SECONDS = 60
 UNREACHABLE_CODE = 255  # every command on an unreachable node gets this exit code, which SSH also uses

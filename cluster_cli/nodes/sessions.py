@@ -17,7 +17,8 @@ from threading import Lock, Timer
 from types import ModuleType
 
 from cluster_cli.contract.host import Host
-from cluster_cli.nodes import interpreter, ssh
+from cluster_cli.nodes import ssh
+from cluster_node.sent import interpreter
 
 # Runs the program on stdin. Most of its objects come from imports, so it collects garbage rarely, and not at exit.
 RUN_STDIN = "import gc, sys; gc.set_threshold(100000); exec(sys.stdin.buffer.read()); gc.freeze()"

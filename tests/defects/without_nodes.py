@@ -47,7 +47,7 @@ WITHOUT_NODES = (
     ),
     Defect(
         "Runs on two machines never work on a cluster at the same time.",
-        "cluster_cli/nodes/lock/program.py",
+        "cluster_node/sent/lock.py",
         'lease["until"] > now and',
         'lease["until"] < now and',
         "unit tests/unit/nodes/lock/test_lease.py",

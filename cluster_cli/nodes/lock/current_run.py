@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from cluster_cli.nodes.lock.program import LOCK_FILE
+from cluster_node.sent.lock import LOCK_FILE
 
 # Prints the uptime and the lock file. The uptime is on the same clock as the times in the file (CLOCK_BOOTTIME).
 LOCK_QUERY = f"cut -d' ' -f1 /proc/uptime; cat {LOCK_FILE} 2>/dev/null || true"

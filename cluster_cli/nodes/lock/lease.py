@@ -13,14 +13,14 @@ from typing import Any
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
-from cluster_cli.nodes.lock import program
 from cluster_cli.nodes.lock.errors import lock_lost_error, lock_storage_error, lock_taken_error
+from cluster_node.sent import lock
 
 LEASE_SECONDS = 90  # a lock expires after this time unless its owner renews it
 RENEWAL_SECONDS = 20
 REPLY_SECONDS = 20  # generous, because a busy node responds slowly
 GRACE_SECONDS = 60  # how long the commands of an interrupted run can keep running before they are killed
-SOURCE = Path(program.__file__).read_text()
+SOURCE = Path(lock.__file__).read_text()
 LEASE_FILE = "lease"  # this file in the run's directory tells the Ansible callback when the lock expires
 Reply = Mapping[str, Any]
 

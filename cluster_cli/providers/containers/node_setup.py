@@ -12,10 +12,10 @@ from ipaddress import IPv4Address
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.nodes.lock.errors import lock_taken_error
-from cluster_cli.nodes.lock.program import taken_reply
 from cluster_cli.providers.containers.command import error_text
 from cluster_cli.providers.containers.engine import Engine
 from cluster_cli.services import SERVICES
+from cluster_node.sent.lock import taken_reply
 
 BOOT_SECONDS = 90
 SSH_SECONDS = 20

@@ -16,10 +16,11 @@ import pytest
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
-from cluster_cli.nodes.lock import lease, program
+from cluster_cli.nodes.lock import lease
 from cluster_cli.nodes.lock.current_run import active_run
 from cluster_cli.nodes.lock.lease import LEASE_FILE, LEASE_SECONDS, Lease, refuse_expired
 from cluster_cli.nodes.ssh import CommandResult
+from cluster_node.sent import lock as program
 
 OWNER = {"who": "ann", "host": "laptop", "pid": 7, "verb": "up"}
 SendRequest = Callable[..., dict[str, Any]]

@@ -8,9 +8,10 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.nodes.ssh import CommandResult
-from cluster_cli.operations.backups import copies, copies_program, new_control_machine, recovery_sheet
+from cluster_cli.operations.backups import copies, new_control_machine, recovery_sheet
 from cluster_cli.operations.backups.bundle import Bundle, compress_archive, digest
 from cluster_cli.security.secrets.vault import encrypt
+from cluster_node.sent import copies as copies_program
 
 ENCRYPTED = "$ANSIBLE_VAULT;1.1;AES256\n00\n"
 KEY = "recovery-key"

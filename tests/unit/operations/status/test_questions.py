@@ -10,7 +10,6 @@ from cluster_cli.base.haproxy import haproxy_servers
 from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.connection import Access
 from cluster_cli.nodes.collect import UNREACHABLE_CODE
-from cluster_cli.nodes.collector import TIMEOUT_CODE
 from cluster_cli.operations.status import gather
 from cluster_cli.operations.status.gather import build_document
 from cluster_cli.operations.status.questions import node_queries
@@ -20,6 +19,7 @@ from cluster_cli.services.keepalived import addresses_on_node
 from cluster_cli.services.load_balancer import status as load_balancer_status
 from cluster_cli.services.load_balancer.status import MARKED_DOWN_COMMAND, parse_marked_down, parse_probe_output
 from cluster_cli.services.ntp import clock_state
+from cluster_node.sent.collector import TIMEOUT_CODE
 from tests.unit.services.load_balancer.role_files import render_template
 
 TEXT = """

@@ -14,7 +14,7 @@ type: aggregate
 short_description: Put the name of the run into the environment of each process that the run starts on a node
 description:
   - If a module starts a program such as apt-get, the program continues after the connection to the node is lost.
-  - The next run finds such a program by the environment variable CLUSTER_RUN (cluster_cli/nodes/lock/program.py).
+  - The next run finds such a program by the environment variable CLUSTER_RUN (cluster_node/sent/lock.py).
     Services do not have this variable, because systemd starts them.
 author: the cluster maintainers
 """

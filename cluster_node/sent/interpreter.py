@@ -1,7 +1,4 @@
-"""Run Python programs that arrive on stdin, one JSON string per line, and print their outcomes.
-
-This file runs on the nodes.
-"""
+"""Run Python programs that arrive on stdin, one JSON string per line, and print their outcomes."""
 
 import gc
 import io

@@ -1,4 +1,4 @@
-"""Run shell commands and Python programs, and print their outcomes as JSON. This file runs on the nodes.
+"""Run shell commands and Python programs, and print their outcomes as JSON.
 
 The request is {"commands": {name: text}, "programs": {name: [source, argument, ...]}, "seconds": timeout}.
 The timeout applies to each command and each program.
