@@ -21,9 +21,10 @@ from tests.unit.fake_caller import FakeCaller
 TOPOLOGY = """\
 name: shop
 provider: existing
+network: {subnet: 10.0.0.0/24}
 nodes:
-  web1: {address: 127.0.0.11, drained: true}
-  web2: {address: 127.0.0.12}
+  web1: {address: 10.0.0.11, drained: true}
+  web2: {address: 10.0.0.12}
 """
 IN_USE = ReplacedService("web1", "apache2", "web", "it uses port 80", "move its sites")
 RUN = [events.RunPlanned, events.RunStarted]
@@ -56,7 +57,7 @@ def test_the_caller_gets_events_questions_and_a_result(
         events.TopologyApplied,
     ]
     [question] = caller.questions
-    assert (question.kind, "apache2" in question.details[0]) == ("consent", True)
+    assert (question.kind, IN_USE.consequence in question.details[0]) == ("consent", True)
     assert (result.code, caller.events[0]) == (Exit.OK, events.TopologyEdited(result.difference))
     *_, sent_result = json.loads(json.dumps([asdict(item) for item in (*caller.events, question, result)]))
     assert [stage["name"] for stage in sent_result["up"]["stages"]] == ["web"]
