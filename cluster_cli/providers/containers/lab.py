@@ -76,7 +76,6 @@ class Lab:
             may_delete: Whether to re-create stopped nodes that cannot be started again. Re-creating a node deletes
                 its data. If `may_delete` is false, NodesWithDataError is raised for such nodes.
         """
-        plan.validate_addresses(nodes, self.subnets)
         containers, existing_networks = self._containers_and_networks()
         foreign = plan.foreign_containers(containers.values(), self.topology_path)
         plan.refuse_foreign(self.name, foreign)

@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
-from ipaddress import IPv4Address, IPv4Network
+from ipaddress import IPv4Address
 from pathlib import Path
 
-from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.errors import ClusterError
 from cluster_cli.providers.containers.engine import DEAD, Container
 from cluster_cli.providers.containers.network import MAIN_NETWORK
 from cluster_cli.providers.containers.recipe import DEFAULT_SUITE
@@ -97,29 +97,6 @@ def step_for(container: Container | None, networks: Iterable[str]) -> Step:
         return Step.UNPAUSE if container.state == "paused" else Step.KEEP
     usable = set(networks) <= set(container.networks) and container.state != DEAD
     return Step.START if usable else Step.RECREATE
-
-
-def validate_addresses(nodes: Sequence[LabNode], subnets: Mapping[str, IPv4Network]) -> None:
-    """Raise ClusterError if a node has an address that cannot be used in the network's subnet."""
-    for node in nodes:
-        for purpose, address in node.addresses.items():
-            validate_address(node.name, address, subnets[purpose])
-
-
-def validate_address(node: str, address: IPv4Address, subnet: IPv4Network) -> None:
-    """Raise ClusterError if the address is outside the subnet, or is reserved in it."""
-    gateway = next(subnet.hosts())
-    if address in subnet and address not in (gateway, subnet.network_address, subnet.broadcast_address):
-        return
-    raise ClusterError(
-        f"{address} cannot be the address of a node in {subnet}",
-        where=node,
-        why="it is the address of this machine"
-        if address == gateway
-        else "it is not a host address of this subnet",
-        hint="give the node a different address in the topology",
-        code=Exit.USAGE,
-    )
 
 
 def refuse_address_changes(nodes: Sequence[LabNode], containers: Mapping[str, Container]) -> None:

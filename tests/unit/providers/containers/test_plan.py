@@ -1,6 +1,6 @@
 """`cluster up` uses the state and labels of each lab node's container to decide what to do with the node."""
 
-from ipaddress import IPv4Address, IPv4Network
+from ipaddress import IPv4Address
 
 import pytest
 
@@ -8,8 +8,6 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.providers.containers import plan
 from cluster_cli.providers.containers.engine import DEAD, Container
 from cluster_cli.providers.containers.plan import LabNode, Step
-
-SUBNET = IPv4Network("10.89.9.0/24")
 
 
 def container(name="n1", state="running", address="10.89.9.11", image="i:1", topology="/t", networks=("net",)):
@@ -77,23 +75,6 @@ def test_an_address_in_use_by_a_removed_node_is_refused():
 
 def test_unchanged_addresses_are_accepted():
     plan.refuse_address_changes([node(), node("n2", "10.89.9.12")], {"n1": container()})
-
-
-@pytest.mark.parametrize("address", ["10.89.9.0", "10.89.9.1", "10.89.9.255", "10.90.0.1"])
-def test_reserved_addresses_and_those_outside_the_subnet_are_refused(address):
-    with pytest.raises(ClusterError, match="cannot be the address of a node"):
-        plan.validate_addresses([node(address=address)], {"cluster": SUBNET})
-
-
-def test_an_address_is_checked_against_its_own_network():
-    subnets = {"cluster": SUBNET, "service": IPv4Network("10.89.8.0/24")}
-    plan.validate_addresses(
-        [LabNode("n1", IPv4Address("10.89.9.11"), {"service": IPv4Address("10.89.8.11")})], subnets
-    )
-    with pytest.raises(ClusterError, match=r"10\.89\.9\.12 cannot be the address of a node in 10\.89\.8\.0/24"):
-        plan.validate_addresses(
-            [LabNode("n1", IPv4Address("10.89.9.11"), {"service": IPv4Address("10.89.9.12")})], subnets
-        )
 
 
 def test_the_nodes_of_a_moved_topology_belong_to_it(tmp_path):
