@@ -1,10 +1,12 @@
-"""The targets of `cluster drill`, which injects faults into redundant services and measures the effect."""
+"""The targets and test clients of `cluster drill`, which injects faults into services and measures the effect."""
 
-from collections.abc import Mapping, Sized
+from collections.abc import Callable, Mapping, Sized
 from dataclasses import dataclass, field
+from typing import Any
 
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.members import Members
+from cluster_cli.topology.fields import url_host
 
 MIN_VOTERS = 3  # the smallest number of voting nodes that tolerates the failure of one node
 
@@ -18,6 +20,62 @@ def too_few_voters(voters: Sized, kind: str) -> str:
     return "" if len(voters) >= MIN_VOTERS else f"it has fewer than three voting {kind}"
 
 
+@dataclass(frozen=True, eq=False)
+class DrillClient:
+    """A program that uses a service during drills, as the service's real clients do.
+
+    Attributes:
+        name: The name in the results, for example "cache sessions". The first word is the kind of client.
+        program: The module in `cluster_node`, for example "redis.drill". See `cluster_node.drill.clients`.
+        settings: The settings of the program. It also gets the root certificate of the cluster's CA.
+        secrets: Further settings whose values are secrets, as {setting: name of the secret}.
+        nodes: The nodes that can run the client, as root. It then runs only in the drills of the targets that it
+            uses. If there are none, it runs in all drills, on the control machine or the node of `--clients-on`.
+        driver_nodes: The only nodes that have the Python driver that the program needs; empty if it needs none.
+        writes: Whether the client writes numbered entries. Each acknowledged entry must exist after the drill.
+        copies: The nodes that must each have all entries. The program reads the entries on each of them. If there
+            are none, it reads them once, where it wrote them.
+        catch_up_seconds: How long the entries may take to reach all copies.
+        in_order: Whether the entries reach a copy in the order of their numbers.
+        lasting: Whether the entries stay until they are removed. They are then removed even if the drill is
+            killed.
+        control: A module in `cluster_cli.control`, if the program alone cannot prepare, read or remove the
+            entries. Its class `DrillControl` extends `ClientControl` of drill_client.py.
+        balancer: The load balancer through which the client connects; empty if there is none.
+        servers: The servers of other services that answer the client's requests, as (node, port).
+    """
+
+    name: str
+    program: str
+    settings: Mapping[str, Any] = field(default_factory=dict)
+    secrets: Mapping[str, str] = field(default_factory=dict)
+    nodes: tuple[str, ...] = ()
+    driver_nodes: tuple[str, ...] = ()
+    writes: bool = False
+    copies: tuple[str, ...] = ()
+    catch_up_seconds: float = 60.0
+    in_order: bool = False
+    lasting: bool = False
+    control: str = ""
+    balancer: str = ""
+    servers: tuple[tuple[str, int], ...] = ()
+
+    def uses(self, target: "DrillTarget") -> bool:
+        """Return whether this client's results show if a target has survived a fault."""
+        return (
+            any(client.name == self.name for client in target.clients)
+            or bool(self.balancer and self.balancer == target.balancer)
+            or any((node, target.port) in self.servers for node in target.nodes)
+        )
+
+
+def web_client(name: str, scheme: str, address: str, port: int, **settings: object) -> DrillClient:
+    """Return a client that keeps sending requests. `cluster_node.drill.web` describes the settings."""
+    location = url_host(address) + ("" if (scheme, port) in (("http", 80), ("https", 443)) else f":{port}")
+    values = {"scheme": scheme, "address": address, "port": port, "host": address, **settings}
+    return DrillClient(f"{name} at {location}", "drill.web", values)
+
+
 @dataclass(frozen=True)
 class DrillTarget:
     """A service into whose nodes a drill can inject faults.
@@ -27,6 +85,12 @@ class DrillTarget:
         members: The service's groups of nodes. Faults are injected into the nodes of the first group.
         unit: The systemd unit of the service's server; empty if it has none.
         port: The port of the server; 0 if it has none.
+        clients: The test clients of the service.
+        needs_no_client: Whether a drill passes on the health of the cluster alone. Otherwise, its verdict is
+            `unmeasured` unless a client that uses the target was measured.
+        balancer: The name of the load balancer, if the target is one or is a part of one.
+        leader: Returns the node whose failure clients notice most, according to the status document. It is needed
+            only if `members` tell neither a primary nor the holder of a virtual IP.
         needs_force: Why the service does not tolerate the failure of a node; empty if it does. If a reason is
             given, the service's drills need `--force`.
         not_survived: The faults that the service does not tolerate, as {name of the fault: reason}.
@@ -55,6 +119,10 @@ class DrillTarget:
     members: tuple[Members, ...]
     unit: str
     port: int
+    clients: tuple[DrillClient, ...] = ()
+    needs_no_client: bool = False
+    balancer: str = ""
+    leader: Callable[[Document], str | None] | None = None
     needs_force: str = ""
     not_survived: Mapping[str, str] = field(default_factory=dict, hash=False)
     only_process: bool = False
@@ -91,4 +159,4 @@ class DrillTarget:
 
     def active_node(self, document: Document) -> str | None:
         """Return the single node that serves clients, according to the status document; None if several do."""
-        return self.members[0].active_node(document)
+        return (self.leader or self.members[0].active_node)(document)

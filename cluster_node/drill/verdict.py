@@ -1,14 +1,14 @@
 """Compare the rows on a database's nodes with the replies that test clients received. All functions are pure."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import pairwise
 from typing import NamedTuple
 
 OK, UNKNOWN, REFUSED = "ok", "unknown", "refused"
-LOST = "lost"  # the outcome of a write that was acknowledged but is missing afterwards
 IDS_PER_WRITER = 10**12  # the id of a row is (writer + 1) * IDS_PER_WRITER + sequence
+Report = Callable[[str, str, int, str], None]  # arguments: the client's name, kind of result, number and reason
 
 
 class Record(NamedTuple):

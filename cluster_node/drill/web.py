@@ -12,14 +12,14 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from types import TracebackType
 from typing import Any
 
-from cluster_node.drill.verdict import OK, REFUSED
+from cluster_node.drill.entries import error_text
+from cluster_node.drill.verdict import OK, REFUSED, Report
 
 REQUEST_INTERVAL = 0.05  # time between the starts of two requests; outages are measured to this precision
 TIMEOUT = 2.0  # a request counts as failed after this time
 # If no data arrives on a TCP connection, the connection still counts as a success if it stays open this long. A
 # load balancer that has no backend server closes the connection sooner.
 MIN_OPEN_SECONDS = 0.1
-Report = Callable[[str, str, int, str], None]  # arguments: the client's name, kind of result, number and reason
 Client = Mapping[str, Any]
 Response = tuple[int, str]  # the HTTP status and the name of the server; 0 and "" if they are unknown
 Sender = Callable[[Client, "ssl.SSLContext | None"], Awaitable[Response]]
@@ -77,7 +77,10 @@ class WebClients:
         except asyncio.TimeoutError:  # noqa: UP041  # not the built-in TimeoutError in Python 3.10
             self.report(client["name"], REFUSED, 0, f"no answer within {timeout:g} s")
         except (OSError, ValueError, EOFError, http.client.HTTPException) as error:
-            self.report(client["name"], REFUSED, 0, " ".join(str(error).split())[:160] or type(error).__name__)
+            self.report(client["name"], REFUSED, 0, error_text(error))
+
+
+Clients = WebClients  # the name under which clients.py finds them
 
 
 def tls_context(client: Client) -> "ssl.SSLContext | None":
@@ -85,7 +88,7 @@ def tls_context(client: Client) -> "ssl.SSLContext | None":
     if client["scheme"] not in ("https", "tls"):
         return None
     tls = ssl.create_default_context()
-    if client["root_certificate"]:
+    if client.get("root_certificate"):
         tls.load_verify_locations(cadata=client["root_certificate"])
     return tls
 

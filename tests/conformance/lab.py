@@ -10,8 +10,7 @@ from typing import Any, TypeVar
 import yaml
 
 from cluster_cli.contract.members import Members
-from cluster_cli.operations.drills.catalogue import Drill
-from cluster_cli.operations.drills.coverage import is_measured
+from cluster_cli.operations.drills.catalogue import Drill, is_measured
 from tests.e2e.conftest import Stack, running_lab
 from tests.e2e.support.command import Done, cluster, wait_for
 from tests.figures import report
@@ -94,7 +93,7 @@ class Lab:
         node = target.active_node(self.stack.status()) or target.nodes[0]
         for row in self.drills:
             clients = [client["name"] for client in row["clients"]]
-            measured = is_measured(self.example.topology, target, clients, row["unmeasured"])
+            measured = is_measured(self.example.topology, target, clients)
             if row["drill"] == drill.name or (row["nodes"] == [node] and measured):
                 return row
         self.drills.append(self._drill(drill, node))

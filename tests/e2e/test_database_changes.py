@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 
-from cluster_node.drill.ledger import Ledger
+from cluster_node.database.ledger import Ledger
 
 from .conftest import running_lab
 from .support.command import cluster

@@ -17,9 +17,9 @@ import pytest
 import yaml
 
 from cluster_cli.services.database.status import FENCE_FILES
-from cluster_node.drill.database import connect as patient
-from cluster_node.drill.database import tls_context
-from cluster_node.drill.ledger import Ledger
+from cluster_node.database.connection import connect as patient
+from cluster_node.database.connection import tls_context
+from cluster_node.database.ledger import Ledger
 from cluster_node.mariadb import gtid
 from tests.figures import report
 

@@ -11,9 +11,9 @@ from collections.abc import Iterator
 
 import pytest
 
+from cluster_cli.control.database.drill.schema import SCHEMA, TIMER, remove_rows_later
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.shell import find_writer
-from cluster_cli.operations.drills.undo import SCHEMA, TIMER, remove_rows_later
 from tests.figures import report
 
 from .conftest import Stack, running_lab

@@ -5,7 +5,7 @@ between sites loses no write. `make drill` uses inventories/two-sites in each re
 cycles, and interrupts one command in each cycle. It also tests faults of single nodes, faults of the link between
 the sites, and a restore.
 
-The test clients record the outcome of each write in a "ledger" (cluster_node/drill/ledger.py).
+The test clients record the outcome of each write in a "ledger" (cluster_node/database/ledger.py).
 """
 
 import random

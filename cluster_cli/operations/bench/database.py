@@ -5,14 +5,14 @@ from datetime import timedelta
 from functools import partial
 
 from cluster_cli.base.certificates import now, to_pem
+from cluster_cli.control import drill_client
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.shell import find_writer
 from cluster_cli.operations.bench import sysbench
 from cluster_cli.operations.bench.measure import Settings, measure
 from cluster_cli.operations.bench.result import Measurement
 from cluster_cli.operations.bench.targets import Target
-from cluster_cli.operations.drills.clients import ClientSettings
-from cluster_cli.operations.drills.database_clients import database_clients
+from cluster_cli.operations.drills.declared_clients import prepared
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.series import GUARD_LOG
 from cluster_cli.render.workspace import Workspace
@@ -20,6 +20,7 @@ from cluster_cli.runs.run import Run
 from cluster_cli.security.certificates.authority import private_key_pem
 from cluster_cli.security.certificates.client import client_certificate
 from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
+from cluster_cli.services.database import drills
 
 CERTIFICATE_LIFETIME = timedelta(hours=1)
 
@@ -29,7 +30,7 @@ def measure_database(run: Run, target: Target, settings: Settings) -> Measuremen
     workspace, name = run.workspace, target.database
     with (
         Guard(workspace, run.folder.path / GUARD_LOG) as guard,
-        database_clients(workspace, guard, [name]) as (client,),
+        prepared(drill_client.control_of(workspace, drills.client(workspace.topology, name)), guard) as client,
     ):
         live = LiveDatabase(name, workspace.topology.databases[name], workspace)
         address = client["addresses"][0] if target.balancer else live.address(find_writer(live))
@@ -43,7 +44,7 @@ def measure_database(run: Run, target: Target, settings: Settings) -> Measuremen
     return result
 
 
-def sysbench_files(workspace: Workspace, client: ClientSettings, address: str) -> Mapping[str, str]:
+def sysbench_files(workspace: Workspace, client: drill_client.Settings, address: str) -> Mapping[str, str]:
     """Return sysbench's configuration and TLS files as text, keyed by the file names that sysbench expects."""
     issuer = tls_authority_of(workspace).issuing()
     cluster = workspace.topology.name

@@ -12,7 +12,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.node_programs import program_files
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.drills.clients import remote_command
+from cluster_cli.nodes.sent_programs import remote_command
 
 LOCAL_COMMAND = [sys.executable, "-m", "cluster_node.drill.load"]
 START_SECONDS = 30  # extra time to connect, and to finish the last requests

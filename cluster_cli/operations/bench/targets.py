@@ -3,12 +3,13 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
+from urllib.parse import urlsplit
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.operations.drills.web_clients import requested_host
 from cluster_cli.render.picture import Endpoint, endpoints
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.database.status import client_addresses
+from cluster_cli.services.load_balancer.drill_clients import requested_host
 from cluster_cli.topology.databases import DATABASE_PORT
 from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
@@ -61,12 +62,13 @@ def list_targets(workspace: Workspace) -> tuple[Target, ...]:
 
 def endpoint_target(topology: Topology, endpoint: Endpoint) -> Target:
     """Return the target for a frontend, or for a web server that has no load balancer."""
-    host = requested_host(topology, endpoint)
+    host = str(urlsplit(endpoint.url).hostname)
     balancer, _, name = endpoint.name.partition("/")
     config = topology.load_balancers.get(balancer)
     if not config or name not in config.frontends:
         return Target(endpoint.name, endpoint.url, endpoint.served_by, host)
     frontend = config.frontends[name]
+    host = requested_host(frontend, host)
     servers = (node for backend in backends_of(frontend) for node, _ in config.backends[backend].node_ports)
     nodes = tuple(dict.fromkeys((*config.nodes, *servers)))
     return Target(endpoint.name, endpoint.url, nodes, host, balancer, name, impossible_reason(config, frontend))

@@ -17,7 +17,7 @@ from cluster_cli.operations.drills.fault import (
     full_disk_fault,
 )
 from cluster_cli.operations.drills.missing_path import MISSING_PATH, with_missing_path
-from cluster_cli.operations.drills.web_clients import root_certificate
+from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
 from cluster_node.backup.settings import LOCKS_DIR
 
 SETTINGS_FILE = "/etc/cluster/backup.json"
@@ -133,7 +133,10 @@ BACKUP_FAULTS = (
     failing_backup_fault(
         "bucket-untrusted",
         "does not trust the certificate of its bucket",
-        lambda victim: {"path": victim.target.bucket_authority, "text": root_certificate(victim.workspace)},
+        lambda victim: {
+            "path": victim.target.bucket_authority,
+            "text": tls_authority_of(victim.workspace).root_certificate(),
+        },
         lambda target: target.bucket_authority,
     ),
     failing_backup_fault("bucket-unreachable", "cannot reach its bucket", lambda _: {"offline": True}, has_bucket),

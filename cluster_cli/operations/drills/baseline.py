@@ -6,11 +6,13 @@ from dataclasses import dataclass, replace
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Event, TestEnded
+from cluster_cli.contract.drills import DrillClient
+from cluster_cli.operations.drills.catalogue import all_targets
 from cluster_cli.operations.status.changes import NUMBER
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
 from cluster_cli.runs.verify import verify
-from cluster_cli.services.database.status import STATUS as DATABASES
+from cluster_cli.topology.model import Topology
 
 REASON = re.compile(r"(?<= does not answer) \(.*")  # the error of SSH varies between attempts
 
@@ -22,17 +24,22 @@ class Baseline:
     Attributes:
         problems: The problems that `cluster status` reported.
         checks: The checks that failed, each as (node, role, name of the check).
-        silent_nodes: The database nodes whose servers did not answer.
+        unhealthy: The nodes that were not healthy in a service, each as (name of the drill target, node).
     """
 
     problems: tuple[str, ...] = ()
     checks: frozenset[tuple[str, str, str]] = frozenset()
-    silent_nodes: frozenset[str] = frozenset()
+    unhealthy: frozenset[tuple[str, str]] = frozenset()
 
     def new_problems(self, problems: Iterable[str]) -> list[str]:
         """Return the problems that the cluster did not have before."""
         old = set(map(problem_key, self.problems))
         return [text for text in problems if problem_key(text) not in old]
+
+    def unhealthy_copies(self, topology: Topology, client: DrillClient) -> set[str]:
+        """Return the nodes that were not healthy in the service that declares a test client."""
+        targets = [target for target in all_targets(topology) if client.name in (c.name for c in target.clients)]
+        return {node for target in targets for name, node in self.unhealthy if name == target.name}
 
     def has_failed(self, check: TestEnded) -> bool:
         """Return whether a check already failed before."""
@@ -58,9 +65,13 @@ def record_baseline(run: Run) -> Baseline:
     document = gather(run.workspace.topology, run.workspace.inventory)
     if document["healthy"]:
         return HEALTHY
-    rows = (row for database in DATABASES.of(document).values() for row in database["nodes"].items())
-    silent = frozenset(node for node, row in rows if row["state"] is None)
-    return Baseline(tuple(document["problems"]), failing_checks(run), silent)
+    unhealthy = frozenset(
+        (target.name, node)
+        for target in all_targets(run.workspace.topology)
+        for node in target.nodes
+        if not target.members[0].is_healthy(document, node)
+    )
+    return Baseline(tuple(document["problems"]), failing_checks(run), unhealthy)
 
 
 def failing_checks(run: Run) -> frozenset[tuple[str, str, str]]:

@@ -1,12 +1,12 @@
 """List and select the drills (fault injection tests) of a topology. Each fault of each service is one drill."""
 
 import random
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.contract.drills import DrillTarget
+from cluster_cli.contract.drills import DrillClient, DrillTarget
 from cluster_cli.operations.drills.fault import Fault
 from cluster_cli.operations.drills.faults import FAULTS
 from cluster_cli.services import SERVICES
@@ -47,8 +47,24 @@ def list_drills(topology: Topology) -> tuple[Drill, ...]:
     return tuple(_iter_drills(topology))
 
 
+def all_targets(topology: Topology) -> list[DrillTarget]:
+    """Return the targets that the services declare."""
+    return [target for service in SERVICES for target in service.drills(topology)]
+
+
+def all_clients(topology: Topology) -> list[DrillClient]:
+    """Return the test clients that the services declare. Those that do not write come first."""
+    by_name = {client.name: client for target in all_targets(topology) for client in target.clients}
+    return sorted(by_name.values(), key=lambda client: client.writes)
+
+
+def is_measured(topology: Topology, target: DrillTarget, clients: Collection[str]) -> bool:
+    """Return whether the results of the named clients show if a target has survived a fault."""
+    return target.needs_no_client or any(row.name in clients and row.uses(target) for row in all_clients(topology))
+
+
 def _iter_drills(topology: Topology) -> Iterator[Drill]:
-    targets = [target for service in SERVICES for target in service.drills(topology)]
+    targets = all_targets(topology)
     for target in targets:
         for fault in FAULTS:
             fits = fault.nodes <= len(target.nodes) and (fault.affects_process or not target.only_process)

@@ -124,7 +124,7 @@ def next_node(run: Run, drill: Drill, broken: Sequence[str], settings: Settings)
     """
     others = [node for node in drill.target.nodes if node not in broken]
     workspace, group = run.workspace, drill.target.members[0]
-    has_active = group.state or group.addresses
+    has_active = group.state or group.addresses or drill.target.leader
     preferred = None if broken else settings.node
     if has_active and not preferred:
         document = gather(workspace.topology, workspace.inventory)

@@ -7,7 +7,7 @@ from zoneinfo import ZoneInfo
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.operations.drills.catalogue import Drill
+from cluster_cli.operations.drills.catalogue import Drill, all_clients
 from cluster_cli.operations.status.gather import gather, pending_note
 from cluster_cli.providers.lifecycle import is_down
 from cluster_cli.render.workspace import Workspace, short_path
@@ -42,12 +42,13 @@ def refuse_unrunnable(selected: Sequence[Drill], *, force: bool) -> None:
 
 
 def refuse_without_driver(topology: Topology, node: str) -> None:
-    """Raise ClusterError (exit 2) if a node lacks the driver that the database test clients need."""
-    database_nodes = [name for database in topology.databases.values() for name in database.nodes]
-    if database_nodes and node not in database_nodes:
-        reason = "only database nodes have the Python database driver"
-        hint = f"use another node: --clients-on {database_nodes[0]}"
-        raise ClusterError(f"{node} cannot run database clients", why=reason, hint=hint, code=Exit.USAGE)
+    """Raise ClusterError (exit 2) if a node lacks a driver that a test client needs."""
+    for client in all_clients(topology):
+        if client.driver_nodes and node not in client.driver_nodes:
+            kind = client.name.split()[0]
+            reason = f"only {kind} nodes have the Python {kind} driver"
+            hint = f"use another node: --clients-on {client.driver_nodes[0]}"
+            raise ClusterError(f"{node} cannot run {kind} clients", why=reason, hint=hint, code=Exit.USAGE)
 
 
 def refuse_unhealthy(workspace: Workspace, action: str = "a drill", *, can_force: bool = True) -> None:

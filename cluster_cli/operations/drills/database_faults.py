@@ -1,5 +1,6 @@
 """Define the faults that are specific to database servers. Only `primary-lost` can replace a node's data."""
 
+from cluster_cli.control.database.drill.schema import ACCOUNT, if_writable_command
 from cluster_cli.control.database.live import CLIENTS
 from cluster_cli.operations.drills.fault import (
     NO_POWER,
@@ -10,7 +11,6 @@ from cluster_cli.operations.drills.fault import (
     Victim,
     combine_requests,
 )
-from cluster_cli.operations.drills.undo import ACCOUNT, if_writable_command
 
 READER_UNITS = ("cluster-backup-source",)  # units that read the files of a database server
 

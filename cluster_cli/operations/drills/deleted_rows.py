@@ -9,6 +9,7 @@ from cluster_cli.base.events import Step
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.host import Host
 from cluster_cli.control.database.active_site import active_site
+from cluster_cli.control.database.drill.schema import SCHEMA
 from cluster_cli.control.database.live import CLIENTS, LiveDatabase
 from cluster_cli.control.database.shell import find_writer
 from cluster_cli.nodes import ssh
@@ -16,15 +17,13 @@ from cluster_cli.operations.backups.one_table import sql_client
 from cluster_cli.operations.backups.restoring import RestoreRequest, node_request, restore_to_scratch
 from cluster_cli.operations.backups.statement_search import search_statements
 from cluster_cli.operations.drills.catalogue import Drill
-from cluster_cli.operations.drills.database_clients import CLIENT_PREFIX
 from cluster_cli.operations.drills.fault import ROWS_DELETED, Victim
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleFaultError
-from cluster_cli.operations.drills.undo import SCHEMA
 from cluster_cli.runs.run import Run
-from cluster_cli.topology.site_pairs import first_site
+from cluster_cli.services.database.drills import client
 from cluster_node.backup.restored_files import restore_directory
-from cluster_node.drill.rows import TABLE
+from cluster_node.database.drill import TABLE
 
 # The search for the DELETE also covers this many seconds before the fault, because the nodes' clocks can differ
 # from this machine's clock.
@@ -39,7 +38,7 @@ def target_database(target: DrillTarget) -> str:
 def affected_client(run: Run, drill: Drill) -> str:
     """Return the name of the test client whose rows a drill deletes, or "" if it deletes none."""
     deletes = drill.fault.name == ROWS_DELETED
-    return CLIENT_PREFIX + first_site(run.workspace.topology, target_database(drill.target)) if deletes else ""
+    return client(run.workspace.topology, target_database(drill.target)).name if deletes else ""
 
 
 def delete_marker(began: float) -> str:
@@ -89,8 +88,8 @@ def restore_rows(run: Run, drill: Drill, guard: Guard, host: Host, began: float)
     guard.expect(key, leftover)
     try:
         socket = restore_to_scratch(run, host, name, restore_point, stage=drill.name)["socket"]
-        client = f"{CLIENTS[run.workspace.topology.databases[name].engine]} --socket={socket}"
-        row_ids = set(map(int, sql_client(host, client)(f"SELECT id FROM {SCHEMA}.{TABLE}")))
+        command = f"{CLIENTS[run.workspace.topology.databases[name].engine]} --socket={socket}"
+        row_ids = set(map(int, sql_client(host, command)(f"SELECT id FROM {SCHEMA}.{TABLE}")))
     finally:
         guard.undo(key, leftover)
     if not row_ids:

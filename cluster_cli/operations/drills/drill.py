@@ -1,23 +1,23 @@
 """Run one drill: start the test clients, inject and end the fault, wait for recovery, and evaluate the result."""
 
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
+from contextlib import ExitStack
 
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
+from cluster_cli.control.drill_client import control_of
 from cluster_cli.operations.drills import deleted_rows
 from cluster_cli.operations.drills.baseline import HEALTHY, Baseline
-from cluster_cli.operations.drills.cache_clients import cache_clients
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.cause import InjectedFault, Settings, inject_fault
 from cluster_cli.operations.drills.clients import Clients
-from cluster_cli.operations.drills.database_clients import database_clients, rows_on_nodes
+from cluster_cli.operations.drills.declared_clients import check_entries, client_processes, clients_for, prepared
 from cluster_cli.operations.drills.fault import PRIMARY_LOST
 from cluster_cli.operations.drills.guard import Guard, error_line
 from cluster_cli.operations.drills.job import job_problems, unreported_errors
 from cluster_cli.operations.drills.judge import Observation, failed_checks, judge_drill
-from cluster_cli.operations.drills.log_clients import log_clients, records_on_receivers
 from cluster_cli.operations.drills.lost_primary import rejoin_old_primary
 from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleFaultError
 from cluster_cli.operations.drills.recoveries import (
@@ -29,8 +29,6 @@ from cluster_cli.operations.drills.recoveries import (
 from cluster_cli.operations.drills.result import DrillResult, format_utc
 from cluster_cli.operations.drills.shipping import shipper_statuses, shipping_problems
 from cluster_cli.operations.drills.watch import NodeSampler, find_state_changes
-from cluster_cli.operations.drills.web_clients import web_clients
-from cluster_cli.operations.drills.writers import sample_writers
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
 
@@ -82,15 +80,15 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings, baseline: 
     """Inject the fault while the test clients run, and wait until the cluster is healthy again."""
     workspace, emptied_client = run.workspace, deleted_rows.affected_client(run, drill)
     shipped = shipper_statuses(workspace, drill.target)
-    with database_clients(workspace, guard) as databases:
-        caches = list(cache_clients(workspace))
-        request = {"web": list(web_clients(workspace)), "database": databases, "cache": caches}
-        with (
-            NodeSampler(workspace) as watch,
-            sample_writers(workspace) as writers,
-            Clients(request, settings.clients_on) as clients,
-            log_clients(workspace, drill.target) as records,
-        ):
+    declared = clients_for(workspace.topology, drill)
+    controls = [control_of(workspace, client, settings.clients_on) for client in declared]
+    with ExitStack() as cleanup:
+        ready = [(control, cleanup.enter_context(prepared(control, guard))) for control in controls]
+        processes = list(client_processes(ready, drill, {node for _, node in baseline.unhealthy}))
+        with ExitStack() as running:
+            watch = running.enter_context(NodeSampler(workspace))
+            findings = [running.enter_context(control.watching()) for control in controls]
+            clients = running.enter_context(Clients(processes))
             unmeasured = failing_clients(clients)
             if emptied_client in unmeasured:
                 reason = (
@@ -104,24 +102,19 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings, baseline: 
             nodes, began, ended = injected.nodes, injected.began, injected.ended
             failed = list(run_post_fault_steps(run, drill, injected))
             healthy_at, problems = wait_until_healthy(run, drill, baseline)
-        rows = records_on_receivers(workspace, records)
-        clients.include(records)
-        for name in (item["name"] for item in databases):
-            rows_by_node = rows_on_nodes(
-                workspace, name, clients.acknowledged(name, since=ended if name == emptied_client else 0)
-            )
-            rows[name] = [numbers for numbers in rows_by_node.values() if numbers is not None]
-            excused = baseline.silent_nodes if rows[name] else ()
-            missing = (node for node, numbers in rows_by_node.items() if numbers is None and node not in excused)
-            if unreadable := ", ".join(missing):
-                failed.append(f"{name}: the test rows on {unreadable} cannot be read, so writes may be lost")
-        rows |= {item["name"]: [clients.surviving_writes(item["name"])] for item in caches}
-    failures = [problem for item in writers for problem in item.problems()]
+        unmeasured.update(clients.excuse(nodes, keep_times=drill.fault.affects_process or not drill.fault.nodes))
+        rows: dict[str, list[set[int]]] = {}
+        for control in (control for control in controls if control.client.writes):
+            name = control.client.name
+            expected = clients.acknowledged(name, since=ended if name == emptied_client else 0)
+            rows[name], unreadable = check_entries(control, expected, baseline)
+            failed += unreadable
+    failures = [problem for found in findings for problem in found]
     failures += shipping_problems(run, drill.name, shipped)
     if emptied_client:
         try:
             restored = deleted_rows.restore_rows(run, drill, guard, workspace.host(nodes[0]), began)
-            rows[emptied_client] = [numbers | restored for numbers in rows[emptied_client]]
+            rows[emptied_client] = [numbers | restored for numbers in rows[emptied_client] or [set()]]
         except ClusterError as error:
             failures.append(error_line(error))
     problems += [*failed, *guard.new_failures()]
@@ -151,10 +144,13 @@ def repair_seconds(run: Run) -> float:
     return LAB_SECONDS if run.workspace.topology.traits.on_this_machine else MACHINE_SECONDS
 
 
-def failing_clients(clients: Clients) -> Mapping[str, str]:
-    """Return the error of each client that never succeeded. Raises ClusterError if no client succeeded."""
+def failing_clients(clients: Clients) -> dict[str, str]:
+    """Return the error of each client that never succeeded.
+
+    Raises ClusterError if no client succeeded, and `--clients-on` could help.
+    """
     failing = clients.failed_from_the_start()
-    if clients.names and set(clients.names) <= set(failing):
+    if set(clients.names) <= set(failing) and not all(process.is_declared for process in clients.processes):
         hint = "run the clients on a node: --clients-on NODE"
         raise ClusterError("no test client gets an answer", why="; ".join(failing.values()), hint=hint)
     return failing

@@ -26,7 +26,7 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.files import open_private
 from cluster_cli.operations.drills import after_kill
 from cluster_cli.operations.drills.recoveries import RECOVERY
-from cluster_cli.operations.drills.undo import Leftover, undo
+from cluster_cli.operations.drills.undo import ENTRIES, Leftover, undo
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_command
 
@@ -137,9 +137,9 @@ def main(topology: str) -> None:
     """Wait for the drill to end, and undo its remaining changes. Print the changes that could not be undone."""
     leftovers, workspace = remaining_leftovers(list(sys.stdin)).values(), Workspace.open(topology)
     databases = [item for item in leftovers if item["what"] == RECOVERY]
-    # Removing the test rows needs a node that accepts writes, so it has to wait until after the recovery.
-    rows = [item for item in leftovers if item["what"] == "rows"] if databases else []
-    undo_all(workspace, [item for item in leftovers if item not in (*databases, *rows)])
+    # Removing the entries of test clients needs a service that accepts writes, so it comes last.
+    entries = [item for item in leftovers if item["what"] == ENTRIES]
+    undo_all(workspace, [item for item in leftovers if item not in (*databases, *entries)])
     if databases:
         names = " and ".join(item["database"] for item in databases)
         with suppress(BrokenPipeError):  # the drill was killed
@@ -150,7 +150,7 @@ def main(topology: str) -> None:
             recover_with_lock(workspace, leftover)
         except ClusterError as error:
             print(f"{leftover['database']} was not recovered: {error_line(error)}", file=sys.stderr)
-    undo_all(workspace, rows)
+    undo_all(workspace, entries)
 
 
 def undo_all(workspace: Workspace, leftovers: Sequence[Leftover]) -> None:

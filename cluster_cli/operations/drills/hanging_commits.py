@@ -5,11 +5,11 @@ earlier commits from ever finishing. The drill produces the same effect: it lock
 commit, and then it makes another member rejoin.
 """
 
+from cluster_cli.control.database.drill.schema import PROBE_TABLE, SCHEMA
 from cluster_cli.control.database.live import CLIENTS, LiveDatabase
 from cluster_cli.control.database.shell import find_writer
 from cluster_cli.operations.drills.fault import UNTIL_BEGUN, Fault, Request, Victim, combine_requests
 from cluster_cli.operations.drills.node_fault import ImpossibleFaultError
-from cluster_cli.operations.drills.undo import PROBE_TABLE, SCHEMA
 
 CLIENT, TABLE = CLIENTS["mysql"], f"{SCHEMA}.{PROBE_TABLE}"
 MEMBERS_TABLE = "performance_schema.replication_group_members"

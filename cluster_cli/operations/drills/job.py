@@ -8,9 +8,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills.catalogue import Drill
 
-JOB_TIMEOUT_SECONDS = (
-    600.0  # must be shorter than CLEANUP_DELAY_SECONDS in undo.py, the delay before the test rows are removed
-)
+JOB_TIMEOUT_SECONDS = 600.0  # must be shorter than CLEANUP_DELAY_SECONDS, after which the test rows are removed
 # A queued unit is inactive, just like a finished one. Only the property Job tells them apart.
 STATE_COMMAND = "systemctl show --property=ActiveState,Job {}"
 ERRORS_COMMAND = "journalctl --quiet --output=cat --since=-{seconds:.0f}s UNIT={job} EXIT_STATUS=1"

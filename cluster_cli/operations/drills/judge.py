@@ -7,12 +7,12 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.operations.drills.alerts import AlertCheck, check_alerts
 from cluster_cli.operations.drills.baseline import HEALTHY, Baseline
-from cluster_cli.operations.drills.catalogue import Drill
+from cluster_cli.operations.drills.catalogue import Drill, is_measured
 from cluster_cli.operations.drills.clients import Clients
-from cluster_cli.operations.drills.coverage import is_measured
 from cluster_cli.operations.drills.guard import error_line
 from cluster_cli.operations.drills.measures import (
     ClientMeasurement,
+    lost_writes,
     measure_client,
     milestone_times,
     slo_violations,
@@ -60,16 +60,18 @@ def judge_drill(
     began, results, topology = observed.began, observed.clients.results, run.workspace.topology
     failure = observed.clients.failure
     unmeasured = dict.fromkeys(observed.clients.names, failure) if failure else observed.unmeasured
-    names = [name for name in observed.clients.names if name not in unmeasured]
-    measurements = [
-        measure_client(name, results, began, observed.healthy_at, observed.rows.get(name, ())) for name in names
+    all_measurements = [
+        measure_client(name, results, began, observed.healthy_at, observed.rows.get(name, ()))
+        for name in observed.clients.names
     ]
+    measurements = [client for client in all_measurements if client.name not in unmeasured]
     alerts = drill_alerts(run, drill, observed)
     milestones = milestone_times(observed.changes, observed.nodes[0], began, observed.ended, measurements)
     healthy = None if observed.problems else round(observed.healthy_at - began, 2)
     checks = failed_checks(run, () if verify_all else observed.nodes, baseline)
     missed_goals = [
         *slo_violations(topology.slo, measurements),
+        *lost_writes(topology.slo, (client for client in all_measurements if client.name in unmeasured)),
         *missing_takeover(drill, observed, measurements),
         *missing_copy(drill, observed),
     ]
@@ -89,7 +91,7 @@ def judge_drill(
         reasons=[
             reason for reason in (failure, *missed_goals, *observed.problems, alerts.missing, *checks) if reason
         ],
-        measured=is_measured(topology, drill.target, observed.clients.names, unmeasured),
+        measured=is_measured(topology, drill.target, [client.name for client in measurements]),
     )
 
 

@@ -11,7 +11,6 @@ from cluster_cli.base.counts import count
 from cluster_cli.operations.drills.clients import Result
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.slo import Slo
-from cluster_node.drill.verdict import LOST
 
 MIN_OUTAGE_SECONDS = 0.3  # shorter gaps between responses are normal on a busy machine, so they are ignored
 
@@ -50,10 +49,10 @@ def measure_client(
     the client's writes that were found on that node.
     """
     client_results = sorted(
-        (result for result in results if result.client == name and result.kind != LOST),
+        (result for result in results if result.client == name),
         key=lambda result: result.at,
     )
-    in_period = [result for result in client_results if began <= result.at <= ended]
+    in_period = [result for result in client_results if result.is_timed and began <= result.at <= ended]
     failures = [result.reason for result in in_period if result.kind != "ok"]
     acknowledged = {result.number for result in client_results if result.kind == "ok"}
     outages = tuple(
@@ -92,6 +91,12 @@ def slo_violations(slo: Slo, clients: Iterable[ClientMeasurement]) -> Iterator[s
                 f"{client.name}: {client.failed_percent:g} % of requests failed, but "
                 f"the objective is {slo.failed_requests:g} %"
             )
+        yield from lost_writes(slo, [client])
+
+
+def lost_writes(slo: Slo, clients: Iterable[ClientMeasurement]) -> Iterator[str]:
+    """Yield a message for each client that lost more writes than the objective allows."""
+    for client in clients:
         if (client.lost or 0) > slo.lost_writes:
             yield f"{client.name}: {count(client.lost or 0, 'acknowledged write')} lost"
 

@@ -3,11 +3,9 @@
 from collections.abc import Callable, Mapping
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.control.database.active_site import active_site
-from cluster_cli.control.database.live import CLIENTS, LiveDatabase
-from cluster_cli.control.database.shell import find_writer
+from cluster_cli.control.drill_client import control_of
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.drills.writer_questions import NOT_READ_ONLY, PRIMARY_QUERIES
+from cluster_cli.operations.drills.catalogue import all_clients
 from cluster_cli.providers.interface import RUNNING
 from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.workspace import Workspace
@@ -16,11 +14,7 @@ from cluster_node.drill.fault import DRILL_DIR, REQUEST_FILE
 # A leftover describes a change to undo. Its key "what" selects a function in UNDO_FUNCTIONS, and its other keys
 # are that function's arguments.
 Leftover = Mapping[str, str]
-SCHEMA = ACCOUNT = "cluster_drill"
-PROBE_TABLE = "probes"  # the table for test writes, which show whether a node is writable
-REMOVE_SQL = f"DROP USER IF EXISTS {ACCOUNT}; DROP DATABASE IF EXISTS {SCHEMA};"
-# A timer on the database nodes removes the drill's schema and user if the control machine fails.
-TIMER, CLEANUP_DELAY_SECONDS = "cluster-drill-rows", 900  # the delay must be longer than a drill
+ENTRIES = "entries"
 TIMEOUT_SECONDS = 60
 STOP = "systemctl stop cluster-drill"
 # Ending a fault deletes its request file. If the file still exists, the fault has not ended, so this command
@@ -46,45 +40,10 @@ def end_fault(workspace: Workspace, leftover: Leftover) -> None:
         raise ClusterError("the fault did not end", where=host.name, why=reply.err.strip(), hint=hint)
 
 
-def if_writable_command(client: str, sql: str, query: str = NOT_READ_ONLY) -> str:
-    """Return a shell command that runs `sql` only if `query` shows that the server accepts writes.
-
-    On a replica, `sql` would create errant GTIDs, which are transactions that the primary does not have.
-    """
-    return f'[ "$({client} -e {ssh.shell_quote(query)} | cut -f1)" != 1 ] || {client} -e {ssh.shell_quote(sql)}'
-
-
-def removal_query(live: LiveDatabase) -> str:
-    """Return the query that checks whether a server can drop the test user.
-
-    In mode `replication`, the primary needs a replica to confirm DROP USER. Without a replica, that statement
-    hangs, and on MySQL it also blocks all logins.
-    """
-    return PRIMARY_QUERIES[live.database.engine] if live.database.mode == "replication" else NOT_READ_ONLY
-
-
-def remove_rows(workspace: Workspace, leftover: Leftover) -> None:
-    """Remove the test schema and the test user of a drill from a database."""
-    name = leftover["database"]
-    live = active_site(LiveDatabase(name, workspace.topology.databases[name], workspace))
-    node = find_writer(live)
-    if live.database.mode == "replication" and live.query(node, removal_query(live))[0][0] != "1":
-        message, reason = f"the test rows of {name} were not removed", "no replica confirms writes"
-        raise ClusterError(
-            message, where=node, why=reason, hint="see `cluster status`; the next drill will remove them"
-        )
-    live.query(node, REMOVE_SQL)
-    live.on_all(live.nodes, lambda node: live.run(node, f"systemctl stop {TIMER}.timer"))
-
-
-def remove_rows_later(live: LiveDatabase) -> None:
-    """Start a timer on the database's nodes that removes the test schema and user. `remove_rows` cancels it."""
-    command = if_writable_command(CLIENTS[live.database.engine], REMOVE_SQL, removal_query(live))
-    unit = (
-        f"systemd-run --quiet --collect --unit={TIMER} --on-active={CLEANUP_DELAY_SECONDS} "
-        f"sh -c {ssh.shell_quote(command)}"
-    )
-    live.on_all(live.nodes, lambda node: live.run(node, f"systemctl stop {TIMER}.timer; {unit}"))
+def remove_entries(workspace: Workspace, leftover: Leftover) -> None:
+    """Remove what a test client has written."""
+    [client] = [client for client in all_clients(workspace.topology) if client.name == leftover["client"]]
+    control_of(workspace, client).remove()
 
 
 def remove_copy(workspace: Workspace, leftover: Leftover) -> None:
@@ -102,7 +61,7 @@ def remove_copy(workspace: Workspace, leftover: Leftover) -> None:
 UNDO_FUNCTIONS: Mapping[str, Callable[[Workspace, Leftover], None]] = {
     "start": start_node,
     "end": end_fault,
-    "rows": remove_rows,
+    ENTRIES: remove_entries,
     "copy": remove_copy,
 }
 

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from cluster_cli.base.haproxy import HEALTHY_STATES
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions
-from cluster_cli.operations.drills.feeds import Feeds, ssh_command
+from cluster_cli.nodes.feeds import Feeds, ssh_command
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.by_node import database_of
 from cluster_cli.topology.databases import DOORBELL_PORT

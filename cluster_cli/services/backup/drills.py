@@ -28,6 +28,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             (Members("backup", name, tuple(stores), needed=0),),
             unit="",
             port=0,
+            needs_no_client=True,
             # If databases are backed up, their targets already test the faults that hit a whole backup node. The
             # other targets then skip these faults.
             only_process=bool(databases) and name not in databases,

@@ -3,12 +3,14 @@
 import re
 from collections.abc import Iterator
 
-from cluster_cli.contract.drills import MIN_VOTERS, DrillTarget, too_few_voters
+from cluster_cli.contract.drills import MIN_VOTERS, DrillClient, DrillTarget, too_few_voters
 from cluster_cli.contract.members import groups_by_service
 from cluster_cli.services.database.members import members
+from cluster_cli.services.database.status import client_addresses
 from cluster_cli.services.database.variables import certificate_name
 from cluster_cli.topology.databases import DATABASE_PORT, Database
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.site_pairs import first_site
 
 DATA_FOLDER = "/var/lib/mysql"
 CONFIG_FILES = {"mariadb": "/etc/mysql/mariadb.cnf", "mysql": "/etc/mysql/my.cnf"}
@@ -28,6 +30,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             groups,
             database.engine,
             DATABASE_PORT,
+            clients=(client(topology, first_site(topology, name)),),
             needs_force=force_reason(database),
             not_survived={"port-blocked": BLOCKED_PORT_REASON} if database.mode == "group_replication" else {},
             data=DATA_FOLDER,
@@ -38,6 +41,22 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             configuration=CONFIG_FILES[database.engine],
             certificate=certificate_name(name),
         )
+
+
+def client(topology: Topology, name: str) -> DrillClient:
+    """Return the test client of a database. Two sites have the same rows, so their clients have the same name."""
+    database = topology.databases[name]
+    address, _, port = client_addresses(topology, database).get("write", "").rpartition(":")
+    return DrillClient(
+        f"database {first_site(topology, name)}",
+        "database.drill",
+        {"database": name, "addresses": [address] if address else [], "port": int(port or DATABASE_PORT)},
+        driver_nodes=tuple(node for other in topology.databases.values() for node in other.nodes),
+        writes=True,
+        lasting=True,
+        control="database.drill.client",
+        balancer=database.through or "",
+    )
 
 
 def force_reason(database: Database) -> str:

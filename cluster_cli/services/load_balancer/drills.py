@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.certificate_files import frontend_certificate
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.services.load_balancer.certificates import certificate_source
+from cluster_cli.services.load_balancer.drill_clients import clients
 from cluster_cli.services.load_balancer.members import balancer_groups
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
@@ -26,6 +27,8 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             (group,),
             balancer.engine,
             next((frontend.bind for frontend in balancer.frontends.values()), balancer.stats.port),
+            clients=tuple(clients(topology, name)),
+            balancer=name,
             needs_force=force_reason(balancer),
             not_survived={"port-blocked": PORT_BLOCKED_REASON},
             configuration=CONFIG_FILES[balancer.engine],
@@ -37,6 +40,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
                 (group,),
                 "keepalived",
                 port=0,
+                balancer=name,
                 needs_force=force_reason(balancer),
                 only_process=True,
                 configuration=KEEPALIVED_CONFIG,

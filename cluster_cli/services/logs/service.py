@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.declarations import Certificate, Listener
-from cluster_cli.contract.drills import DrillTarget
+from cluster_cli.contract.drills import DrillClient, DrillTarget
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.logs.alerts import alerts
@@ -56,18 +56,35 @@ def first_sender(topology: Topology) -> str:
     return next((name for name in topology.nodes if topology.logs and name not in topology.logs.nodes), "")
 
 
+def drill_clients(topology: Topology) -> Iterator[DrillClient]:
+    """Yield the test client that writes log records. It runs on a node, because only nodes send their logs."""
+    if topology.logs and (node := first_sender(topology)):
+        yield DrillClient(
+            f"records of {node}",
+            "logs.drill",
+            {"folder": f"{LOG_DIRECTORY}/logs"},
+            nodes=(node,),
+            writes=True,
+            copies=topology.logs.nodes,
+            catch_up_seconds=120,  # a sender must notice that a receiver is back, and send its queue
+            in_order=True,
+        )
+
+
 def drills(topology: Topology) -> Iterator[DrillTarget]:
     """Yield the targets into which `cluster drill` injects faults: the receivers, their shipper, and one sender.
 
     The shipper is the program that forwards logs to external endpoints. The sender is the one on the node that
     `first_sender` returns, because the test client of `cluster drill` writes its log messages on that node.
     """
+    clients = tuple(drill_clients(topology))
     for receivers in members(topology):
         yield DrillTarget(
             "logs/receivers",
             (receivers,),
             RECEIVER,
             LOGS_PORT,
+            clients,
             clients_wait=True,
             data=LOG_DIRECTORY,
             configuration=RECEIVER_CONFIG,
@@ -80,6 +97,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
                 (receivers,),
                 SHIPPER,
                 port=0,
+                clients=clients,
                 only_process=True,
                 clients_wait=True,
                 key=f"{SHIPPER_DIRECTORY}/secrets.json" if has_secret else "",
@@ -91,6 +109,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             (senders,),
             SENDER,
             port=0,
+            clients=clients,
             only_process=True,
             clients_wait=True,
             data=QUEUE_DIRECTORY,

@@ -6,6 +6,7 @@ from cluster_cli.contract.declarations import Certificate, SystemAccount
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.shares.alerts import alerts
 from cluster_cli.services.shares.clients import client_settings
+from cluster_cli.services.shares.drills import drills
 from cluster_cli.services.shares.frontends import frontends
 from cluster_cli.services.shares.listeners import listeners
 from cluster_cli.services.shares.members import members
@@ -16,6 +17,8 @@ from cluster_cli.services.shares.variables import (
     BRICK_METRICS,
     CERTIFICATE,
     MOUNT_METRICS,
+    NFS_UNIT,
+    SERVER_UNIT,
     connected_nodes,
     glusterfs_vars,
     nfs_ganesha_vars,
@@ -24,9 +27,8 @@ from cluster_cli.services.shares.variables import (
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.shares import BRICKS_DIRECTORY
 
-SERVER_UNIT, BRICK_METRICS_UNIT = "glusterd", "cluster-share-copies"
+BRICK_METRICS_UNIT = "cluster-share-copies"
 ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT = "cluster-shares", "cluster-share-mounts"
-NFS_UNIT = "cluster-nfs"
 DATA_ADVICE = {
     "gluster": "To move its files, copy them from a mounted volume first, and later to the new share",
     "nfs": "To move its files, copy them from the exported directories to the new share",
@@ -76,6 +78,7 @@ SHARES = Service(
     members=members,
     alerts=alerts,
     dashboards="cluster_cli.services.shares.dashboards",
+    drills=drills,
     status=(STATUS,),
     precheck=PRECHECK,
     stop_if_removed=(NFS_UNIT, ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT, SERVER_UNIT, BRICK_METRICS_UNIT),

@@ -2,8 +2,9 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.drills import DrillTarget
+from cluster_cli.contract.drills import DrillClient, DrillTarget, web_client
 from cluster_cli.services.web.members import members
+from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.model import Topology
 
 UNITS = {"nginx": "nginx", "apache": "apache2"}
@@ -20,7 +21,18 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             (group,),
             UNITS[web.engine],
             web.port,
+            clients=tuple(clients(topology, group.name)),
             needs_force=single_node_reason
             or ("not all of its nodes are behind a load balancer" if group.impact else ""),
             configuration=CONFIG_FILES[web.engine],
         )
+
+
+def clients(topology: Topology, name: str) -> Iterator[DrillClient]:
+    """Yield a test client for each web server of a group that is behind no load balancer."""
+    web, address_of = topology.web[name], address_texts(topology, "service")
+    backends = (backend for balancer in topology.load_balancers.values() for backend in balancer.backends.values())
+    balanced = {server for backend in backends for server in backend.node_ports}
+    for node in web.nodes:
+        if (node, web.port) not in balanced:
+            yield web_client(f"web/{name}", "http", address_of[node], web.port)

@@ -13,7 +13,7 @@ from contextlib import closing, contextmanager, suppress
 
 import pymysql
 
-from cluster_node.drill.ledger import Ledger
+from cluster_node.database.ledger import Ledger
 from cluster_node.drill.verdict import IDS_PER_WRITER, OK
 
 from .backup_lab import Backups

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pymysql
 
-from cluster_node.drill.database import connect, create_table, tls_context
-from cluster_node.drill.ledger import Ledger
+from cluster_node.database.connection import connect, create_table, tls_context
+from cluster_node.database.ledger import Ledger
 
 from ..conftest import Stack
 from .command import cluster

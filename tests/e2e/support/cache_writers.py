@@ -1,13 +1,15 @@
 """The cache clients of `cluster drill`, for tests that change the cluster while these clients write."""
 
 import time
+from contextlib import closing
 from dataclasses import dataclass, field
 from itertools import pairwise
-from pathlib import Path
+from secrets import token_hex
 
-from cluster_node.drill.caches import TIMEOUT, CacheWriters, find_existing, make_key
+from cluster_node.drill.entries import EntryWriters
 from cluster_node.drill.verdict import OK
 from cluster_node.redis.connection import Connection, Login
+from cluster_node.redis.drill import TIMEOUT_SECONDS, Entries
 
 from .command import wait_for
 
@@ -35,27 +37,30 @@ class Writers:
     acknowledged: list[tuple[float, int]] = field(default_factory=list, repr=False)
 
     def __enter__(self) -> "Writers":
-        cache = {
+        self._settings = {
             "name": "cache",
             "addresses": [self.address, *self.other_addresses],
             "port": self.port,
             "user": self.login.user,
-            "passwords": self.login.passwords,
-            "root_certificate": Path(self.login.authority).read_text(),
+            "password": self.login.passwords[0],
+            "authority": self.login.authority,
             "replicas": self.replicas,
-            "expiry": 24 * 3600,  # longer than any test
+            "mark": token_hex(4),
         }
-        self._clients = CacheWriters([cache], self._record, WRITERS, self.pause).__enter__()
+
+        class Lasting(Entries):
+            writers, pause, expiry = WRITERS, self.pause, 24 * 3600  # the keys outlast any test
+
+        self._clients = EntryWriters(Lasting, [self._settings], self._record).__enter__()
         self.wait_for_writes(200)
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._clients.stop()
-        self._clients.folder.cleanup()
+        self._clients.__exit__()
 
     def connect(self) -> Connection:
         """Return a new connection."""
-        return Connection(self.login, self.address, self.port, TIMEOUT)
+        return Connection(self.login, self.address, self.port, TIMEOUT_SECONDS)
 
     def wait_for_writes(self, count: int = 200, seconds: float = 60) -> None:
         """Wait until `count` more writes are acknowledged."""
@@ -70,9 +75,9 @@ class Writers:
 
     def lost(self) -> list[str]:
         """Return the acknowledged keys that the cache does not have."""
-        numbers, run = {number for _, number in self.acknowledged}, self._clients.run_id
-        with self.connect() as connection:
-            return [make_key(number, run) for number in sorted(numbers - find_existing(connection, run, numbers))]
+        numbers = {number for _, number in self.acknowledged}
+        with closing(Entries(self._settings, 0)) as entries:
+            return [entries.key(number) for number in sorted(numbers - set(entries.read(sorted(numbers))))]
 
     def _record(self, _client: str, kind: str, number: int, _reason: str) -> None:
         if kind == OK:

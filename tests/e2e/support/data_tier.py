@@ -13,10 +13,10 @@ import pymysql
 import pytest
 
 from cluster_cli.contract.host import Host
+from cluster_cli.control.database.drill.writers import WriterSampler
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.operations.drills.undo import STOP
-from cluster_cli.operations.drills.writers import WriterSampler
-from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, create_table, tls_context, verdict
+from cluster_node.database.ledger import Ledger, Row, Verdict, connect, create_table, tls_context, verdict
 from tests.figures import report
 
 from ..conftest import Stack

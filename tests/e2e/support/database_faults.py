@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, contextmanager
 
-from cluster_node.drill.ledger import Ledger
+from cluster_node.database.ledger import Ledger
 
 from .command import cluster, wait_for
 from .data_tier import SEED, Database

@@ -8,9 +8,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from cluster_cli.control.database.drill.schema import ACCOUNT, SCHEMA, TIMER
 from cluster_cli.operations.drills import catalogue
 from cluster_cli.operations.drills.series import GUARD_LOG
-from cluster_cli.operations.drills.undo import ACCOUNT, SCHEMA, TIMER
 from cluster_cli.render.load import parse
 from cluster_node.drill.delay import VETH_PREFIX
 from cluster_node.drill.fault import DRILL_DIR

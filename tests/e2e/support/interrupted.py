@@ -4,7 +4,7 @@ import random
 from collections.abc import Callable
 from contextlib import suppress
 
-from cluster_node.drill.ledger import Ledger
+from cluster_node.database.ledger import Ledger
 
 from .command import Done, cluster, kill_during_stage
 from .data_tier import SEED, Database

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
-from cluster_node.drill.ledger import Ledger
+from cluster_node.database.ledger import Ledger
 from cluster_node.drill.verdict import longest_gap, verdict
 from tests.figures import report
 

@@ -1,6 +1,6 @@
 """A lab with a database at two sites, and clients that write to the database.
 
-The clients record the outcome of each insert in a "ledger" (cluster_node/drill/ledger.py).
+The clients record the outcome of each insert in a "ledger" (cluster_node/database/ledger.py).
 """
 
 import random
@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from pathlib import Path
 
-from cluster_node.drill.ledger import Ledger, Row, Verdict, connect, create_table, tls_context, verdict
+from cluster_node.database.ledger import Ledger, Row, Verdict, connect, create_table, tls_context, verdict
 
 from ..conftest import Stack
 from .command import Done, cluster, interrupt, wait_for

@@ -15,9 +15,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster_node.drill import ledger
-from cluster_node.drill.database import classify_error, try_insert, validate_table_name
-from cluster_node.drill.ledger import Ledger, Record, Row, format_table, parse_records, verdict
+from cluster_node.database import ledger
+from cluster_node.database.connection import classify_error, try_insert, validate_table_name
+from cluster_node.database.ledger import Ledger, Record, Row, format_table, parse_records, verdict
 from cluster_node.drill.verdict import IDS_PER_WRITER, OK, REFUSED, UNKNOWN, longest_failure_streak
 
 NODES = ("a", "b", "c")

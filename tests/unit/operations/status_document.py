@@ -62,7 +62,7 @@ def status_document(topology: Topology, *down: str) -> dict[str, Any]:
             document["caches"][name] = {"primary": primary, "nodes": rows}
     for name, service in topology.coordination.items():
         rows = {node: {"state": None if node in down else "follower"} for node in service.nodes}
-        document["coordination"][name] = {"nodes": rows}
+        document["coordination"][name] = {"nodes": rows, "leader": first_healthy(service.nodes, down)}
     for name, share in topology.shares.items():
         copies = {node: node not in down for node in share.members}
         document["shares"][name] = {"copies": copies, "unhealed": 0}

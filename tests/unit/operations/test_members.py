@@ -175,9 +175,10 @@ def test_drills_know_how_many_nodes_may_fail() -> None:
         target = drill.target
         targets[target.name] = target.nodes, target.tolerated_failures, target.active_node(document)
     assert targets == {
-        "coordination/locks": (("c1", "c2", "c3"), 1, None),
+        "coordination/locks": (("c1", "c2", "c3"), 1, "c1"),
         "database/main": (("db1", "db2"), 1, "db1"),
         "cache/sessions": (("s1", "s2", "s3"), 1, "s1"),
+        "share/files": (("s1", "s2"), 1, None),
         "web/shop": (("web1", "web2"), 1, None),
         "web/intern": (("ops",), 0, None),
         "load-balancer/edge": (("lb1", "lb2"), 1, "lb1"),

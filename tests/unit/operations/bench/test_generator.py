@@ -10,8 +10,8 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
+from cluster_cli.nodes.sent_programs import LOADER
 from cluster_cli.operations.bench import generator
-from cluster_cli.operations.drills.clients import LOADER
 
 NODE = Host("db1", "127.0.0.1", (), {})
 

@@ -11,9 +11,20 @@ import pytest
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
+from cluster_cli.nodes import sent_programs
+from cluster_cli.nodes.sent_programs import LOADER
 from cluster_cli.operations.drills import clients
-from cluster_cli.operations.drills.clients import LOADER, Clients
+from cluster_cli.operations.drills.clients import ClientProcess, Clients
 from cluster_cli.operations.drills.clock import Clock
+from cluster_node.drill.verdict import IDS_PER_WRITER
+
+NODE = Host("db1", "127.0.0.1", (), {})
+WEB = {"name": "shop", "program": "drill.web", "scheme": "http", "address": "127.0.0.1", "host": "shop"}
+RECORDS = {"name": "records", "program": "logs.drill", "mark": "test"}
+
+
+def run_on_nodes(monkeypatch: pytest.MonkeyPatch, *command: str) -> None:
+    monkeypatch.setattr(sent_programs, "remote_command", lambda *_, **__: command)
 
 
 @pytest.fixture
@@ -26,15 +37,15 @@ def port() -> Iterator[int]:
     server.server_close()
 
 
-@pytest.mark.parametrize("host", [None, Host("db1", "127.0.0.1", (), {})], ids=["here", "node"])
+@pytest.mark.parametrize("host", [None, NODE], ids=["here", "node"])
 def test_results_come_from_local_and_remote_clients(
     port: int, host: Host | None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(clients, "remote_command", lambda _: [sys.executable, "-I", "-c", LOADER])
-    good = {"name": "good", "scheme": "http", "address": "127.0.0.1", "port": port, "host": "shop"}
-    bad = {**good, "name": "bad", "scheme": "https", "root_certificate": ""}
+    run_on_nodes(monkeypatch, sys.executable, "-I", "-c", LOADER)
+    good = {**WEB, "name": "good", "port": port}
+    bad = {**good, "name": "bad", "scheme": "https"}
     start = time.time()
-    with Clients({"web": [good, bad], "database": [], "cache": []}, host) as running:
+    with Clients([ClientProcess([good, bad], host)]) as running:
         next(
             _
             for _ in attempts(30, interval=0.1)
@@ -42,15 +53,23 @@ def test_results_come_from_local_and_remote_clients(
         )
         monkeypatch.setattr(clients, "FIRST_SUCCESS_SECONDS", 0)
         assert list(running.failed_from_the_start()) == ["bad"]
-    assert running.process.returncode == 0
+    assert running.failure == ""
     assert all(start <= result.at <= time.time() for result in running.results)
 
 
-def test_records_are_numbered() -> None:
-    with Clients({"log": [{"name": "records of db1", "mark": "drill-test"}]}) as running:
-        assert running.failed_from_the_start() == {}
-    numbers = [result.number for result in running.results]
-    assert numbers == list(range(1, len(numbers) + 1))
+def test_a_client_returns_with_its_node_and_repeats_no_number(monkeypatch: pytest.MonkeyPatch) -> None:
+    run_on_nodes(monkeypatch, sys.executable, "-I", "-c", LOADER)
+    process = ClientProcess([RECORDS], NODE, is_declared=True)
+    with Clients([process]) as running:
+        next(_ for _ in attempts(30, interval=0.1) if running.results)
+        process.process.terminate()
+        first = running.results[0].number
+        next(_ for _ in attempts(30, interval=0.1) if running.results[-1].number >= first + IDS_PER_WRITER)
+    assert len(running.acknowledged("records")) == len(running.results)
+    assert running.failure
+    assert dict(running.excuse(["db2"], keep_times=False)) == {}
+    assert dict(running.excuse(["db1"], keep_times=False)) == {"records": "its own node had the fault"}
+    assert (running.failure, {result.is_timed for result in running.results}) == ("", {False})
 
 
 def test_a_killed_process_is_a_failure(port: int) -> None:
@@ -58,27 +77,28 @@ def test_a_killed_process_is_a_failure(port: int) -> None:
 
     The results are then incomplete, so they cannot show whether writes were lost.
     """
-    client = {"name": "shop", "scheme": "http", "address": "127.0.0.1", "port": port, "host": "shop"}
-    with Clients({"web": [client]}) as running:
+    with Clients([ClientProcess([{**WEB, "port": port}])]) as running:
         assert running.failed_from_the_start() == {}
-        running.process.kill()
+        running.processes[0].process.kill()
     assert running.failure == "the clients failed: exit code -9"
 
 
 def test_the_error_names_a_node_without_the_driver(monkeypatch: pytest.MonkeyPatch) -> None:
-    args = [sys.executable, "-c", "input(); import missing_driver"]
-    monkeypatch.setattr(clients, "remote_command", lambda _: args)
+    run_on_nodes(monkeypatch, sys.executable, "-c", "input(); import missing_driver")
     with (
         pytest.raises(ClusterError, match="could not start") as caught,
-        Clients({"web": [{"name": "shop"}]}, Host("web1", "127.0.0.1", (), {})) as running,
+        Clients([ClientProcess([WEB], NODE)]) as running,
     ):
         running.failed_from_the_start()
-    assert (caught.value.where, "missing_driver" in caught.value.why) == ("web1", True)
+    assert (caught.value.where, "missing_driver" in caught.value.why) == ("db1", True)
 
 
 def test_a_process_that_exits_before_reading_its_request_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(clients, "LOCAL_COMMAND", ["sh", "-c", "echo no route >&2; exit 255"])
-    with Clients({"web": [{"name": "x" * 200_000}]}) as running, pytest.raises(ClusterError) as raised:
+    run_on_nodes(monkeypatch, "sh", "-c", "echo no route >&2; exit 255")
+    with (
+        Clients([ClientProcess([{**WEB, "name": "x" * 200_000}], NODE)]) as running,
+        pytest.raises(ClusterError) as raised,
+    ):
         running.failed_from_the_start()
     assert raised.value.why == "no route"
 

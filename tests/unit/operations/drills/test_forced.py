@@ -16,7 +16,9 @@ from cluster_cli.operations.drills.result import DrillResult
 from cluster_cli.runs.run import Run
 from cluster_cli.runs.verify import VerifyResult, report_message
 from tests.unit.operations.drills.test_perform import RUN, drill_named
+from tests.unit.operations.status_document import status_document
 
+UNHEALTHY = {"healthy": False, "problems": ["a: x"]}
 DRILL = drill_named("database/main/node-killed")
 OLD = Baseline(("c does not answer (Connection timed out)", "a: the disk is 91 % full"))
 
@@ -53,7 +55,7 @@ def test_only_new_failed_checks_count(monkeypatch: pytest.MonkeyPatch) -> None:
         events.TestEnded(role="galera", node=node, test="is synced", outcome="failed", seconds=0, message="no")
         for node in "ab"
     )
-    monkeypatch.setattr(baseline, "gather", lambda *_: {"healthy": False, "problems": ["a: x"], "databases": {}})
+    monkeypatch.setattr(baseline, "gather", lambda *_: status_document(RUN.workspace.topology) | UNHEALTHY)
     monkeypatch.setattr(baseline, "verify", lambda *_, **__: VerifyResult([old]))
     monkeypatch.setattr(judge, "verify", lambda *_, **__: VerifyResult([old, new]))
     run = recording_run([])

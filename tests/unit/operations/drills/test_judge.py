@@ -8,9 +8,8 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.drills import judge, series
-from cluster_cli.operations.drills.catalogue import Drill, list_drills, select_drills
-from cluster_cli.operations.drills.clients import Clients, Result
-from cluster_cli.operations.drills.coverage import clients_of, is_measured
+from cluster_cli.operations.drills.catalogue import Drill, is_measured, list_drills, select_drills
+from cluster_cli.operations.drills.clients import ClientProcess, Clients, Result
 from cluster_cli.operations.drills.judge import Observation, judge_drill
 from cluster_cli.operations.drills.result import FAILED, IMPOSSIBLE, PASSED, UNMEASURED, DrillResult
 from cluster_cli.render.load import parse
@@ -42,7 +41,7 @@ def drill_named(name: str) -> Drill:
 def observation(*unmeasured: str, failure: str = "") -> Observation:
     """Return the observations of a 5-second fault that affected no client."""
     results = [Result(name, 100 + i / 10, "ok", i, "") for i in range(60) for name in (SHOP, MAIN)]
-    clients = Clients({"web": [{"name": SHOP}], "database": [{"name": MAIN}]}, results=results, failure=failure)
+    clients = Clients([ClientProcess([{"name": SHOP}, {"name": MAIN}], results=results, error=failure)])
     return Observation(["a"], 100, 105, 105, [], clients, dict.fromkeys(unmeasured, "no answer"), {}, [])
 
 
@@ -56,7 +55,7 @@ def test_the_client_of_the_service_must_be_measured() -> None:
     assert judge_drill(RUN, drill_named("database/main/node-killed"), observation(SHOP)).verdict == PASSED
     assert judge_drill(RUN, drill_named("database/main/node-killed"), observation(MAIN)).verdict == UNMEASURED
     assert judge_drill(RUN, drill_named("web/shop/node-killed"), observation(SHOP)).verdict == UNMEASURED
-    assert judge_drill(RUN, drill_named("coordination/locks/node-killed"), observation(MAIN)).verdict == PASSED
+    assert judge_drill(RUN, drill_named("coordination/locks/node-killed"), observation()).verdict == UNMEASURED
 
 
 @pytest.mark.parametrize(("returns_at", "verdict"), [(104, PASSED), (106, FAILED)])
@@ -77,10 +76,15 @@ def test_two_writers_fail_a_drill_but_do_not_end_a_series() -> None:
 
 def test_a_drill_fails_if_its_clients_crashed() -> None:
     result = judge_drill(RUN, drill_named("database/main/node-killed"), observation(failure="killed"))
-    assert (result.verdict, result.unmeasured) == (FAILED, {SHOP: "killed", MAIN: "killed"})
-    assert judge_drill(
-        RUN, drill_named("coordination/locks/node-killed"), observation(failure="killed")
-    ).reasons == ["killed"]
+    reason = "the clients failed: killed"
+    assert (result.verdict, result.unmeasured, result.reasons) == (FAILED, {SHOP: reason, MAIN: reason}, [reason])
+
+
+def test_lost_writes_count_even_if_the_outage_was_not_measured() -> None:
+    observed = replace(observation(MAIN), rows={MAIN: [set(range(60)), set(range(58))]})
+    assert judge_drill(RUN, drill_named("database/main/node-killed"), observed).reasons == [
+        f"{MAIN}: 2 acknowledged writes lost"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -89,7 +93,9 @@ def test_a_drill_fails_if_its_clients_crashed() -> None:
 )
 def test_an_outage_must_end_before_the_fault_does(name: str, back_at: float, verdict: str) -> None:
     observed = replace(observation(), healthy_at=105.9)
-    observed.clients.results[:] = [request for request in observed.clients.results if request.at >= back_at]
+    observed.clients.processes[0].results = [
+        request for request in observed.clients.results if request.at >= back_at
+    ]
     assert judge_drill(RUN, drill_named(f"database/main/{name}"), observed).verdict == verdict
 
 
@@ -105,18 +111,13 @@ def test_an_outage_must_end_before_the_fault_does(name: str, back_at: float, ver
 def test_web_servers_are_measured_only_by_requests_that_reach_them(frontend: str, expected: list[str]) -> None:
     other = "backends: {other: {nodes: [a], port: 8080}, " if "other" in frontend else "backends: {"
     topology = parse(TEXT.replace("backend: shop", frontend).replace("backends: {", other))
-    assert list(clients_of(topology, drill_named("web/shop/node-killed").target, [SHOP, MAIN])) == expected
+    assert is_measured(topology, drill_named("web/shop/node-killed").target, [SHOP, MAIN]) == bool(expected)
 
 
 def test_a_load_balancer_is_measured_by_the_database_clients_that_use_it() -> None:
     target, through = drill_named("load-balancer/edge/node-killed").target, "main: {through: edge, "
-    assert list(clients_of(parse(TEXT.replace("main: {", through)), target, [MAIN])) == [MAIN]
-    assert not is_measured(TOPOLOGY, target, [MAIN], ())
-
-
-def test_client_names_must_match_exactly() -> None:
-    target = drill_named("database/main/node-killed").target
-    assert list(clients_of(TOPOLOGY, target, [MAIN, "database main2"])) == [MAIN]
+    assert is_measured(parse(TEXT.replace("main: {", through)), target, [MAIN])
+    assert not is_measured(TOPOLOGY, target, [MAIN])
 
 
 def test_a_failed_query_for_alerts_fails_the_drill_instead_of_raising(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -10,9 +10,9 @@ from typing import Any
 
 import pymysql
 
-from cluster_node.drill.database import Outcome, connect
-from cluster_node.drill.ledger import Ledger
-from cluster_node.drill.web import Report
+from cluster_node.database.connection import Outcome, connect
+from cluster_node.database.ledger import Ledger
+from cluster_node.drill.verdict import Report
 
 WRITERS = 8
 PAUSE = 0.05  # seconds between two rows of a writer
@@ -37,28 +37,26 @@ class ReportingLedger(Ledger):
         self.report(self.name, outcome.kind, number, outcome.reason)
 
 
-class RowWriters:
+class Clients:
     """Writes rows to several databases until the `with` block ends.
 
     Each database is described by the keys `name`, `addresses`, `port`, `user`, `password`, `schema` and
-    `root_certificate` (the certificate to trust, as PEM text).
+    `authority` (the file with the certificate to trust).
     """
 
     def __init__(self, databases: Sequence[Mapping[str, Any]], report: Report) -> None:
         self.databases, self.report, self.stack = databases, report, ExitStack()
 
-    def __enter__(self) -> "RowWriters":
+    def __enter__(self) -> "Clients":
         folder = Path(self.stack.enter_context(tempfile.TemporaryDirectory(prefix="cluster-drill-")))
         for number, database in enumerate(self.databases):
-            root_certificate = folder / f"{number}.pem"
-            root_certificate.write_text(database["root_certificate"], encoding="utf-8")
             ledger = ReportingLedger(
                 database["addresses"][0],
                 database["port"],
                 database["user"],
                 database["password"],
                 database["schema"],
-                root_certificate,
+                Path(database["authority"]),
                 folder / str(number),
                 WRITERS,
                 int(time.time()),

@@ -5,20 +5,17 @@ In modes with one primary, two servers must never accept writes at the same time
 
 import json
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from cluster_cli.contract.host import Host
-from cluster_cli.control.database.active_site import active_site
+from cluster_cli.control.database.drill.overlaps import Sample, two_writer_seconds
+from cluster_cli.control.database.drill.schema import PROBE_TABLE, SCHEMA
+from cluster_cli.control.database.drill.writer_questions import GROUP_QUERY, PRIMARY_QUERIES
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.nodes import sessions
-from cluster_cli.operations.drills.feeds import Feeds, ssh_command
-from cluster_cli.operations.drills.overlaps import Sample, two_writer_seconds
-from cluster_cli.operations.drills.undo import PROBE_TABLE, SCHEMA
-from cluster_cli.operations.drills.writer_questions import GROUP_QUERY, PRIMARY_QUERIES
-from cluster_cli.render.workspace import Workspace
+from cluster_cli.nodes.feeds import Feeds, ssh_command
 from cluster_node.base import mysql
-from cluster_node.drill import writable
+from cluster_node.database import writable
 
 PROGRAM = sessions.bundle_module(mysql, Path(writable.__file__).read_text("utf-8") + "\n\nmain()\n")
 SOURCE_QUERIES = {"mariadb": "SHOW SLAVE STATUS", "mysql": "SHOW REPLICA STATUS"}
@@ -26,7 +23,7 @@ Connect = Callable[[Host, Sequence[str]], Sequence[str]]
 
 
 def sampling_statements(mode: str, engine: str, table: str) -> dict[str, str]:
-    """Return the SQL statements with which the program `cluster_node.drill.writable` samples a server.
+    """Return the SQL statements with which the program `cluster_node.database.writable` samples a server.
 
     For Galera, the result is empty, because all nodes are meant to accept writes.
 
@@ -76,16 +73,3 @@ class WriterSampler(Feeds):
             yield f"database {self.name}: no samples came from {unsampled}, so a second writer cannot be ruled out"
         elif self.commands and not any(sample.writable for node in self.commands for sample in self.samples(node)):
             yield f"database {self.name}: no sample shows a writer, so a second writer cannot be ruled out"
-
-
-@contextmanager
-def sample_writers(workspace: Workspace) -> Iterator[list[WriterSampler]]:
-    """Sample each database until the end of the block. If it has two sites, sample only the active site."""
-    databases = workspace.topology.databases.items()
-    with ExitStack() as stack:
-        sites = (
-            active_site(LiveDatabase(name, database, workspace))
-            for name, database in databases
-            if not database.second_site
-        )
-        yield [stack.enter_context(WriterSampler(live)) for live in sites]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster_cli.operations.drills.overlaps import Sample, Spans, two_writer_seconds, union
+from cluster_cli.control.database.drill.overlaps import Sample, Spans, two_writer_seconds, union
 
 ADDRESSES = {"db1": "a1", "db2": "a2", "db3": "a3"}
 

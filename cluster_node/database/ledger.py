@@ -17,7 +17,7 @@ from typing import BinaryIO
 
 import pymysql
 
-from cluster_node.drill.database import (
+from cluster_node.database.connection import (
     Outcome,
     connect,
     create_table,

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from cluster_cli.operations.drills.writers import WriterSampler
+from cluster_cli.control.database.drill.writers import WriterSampler
 
 # This program prints the samples of a node whose monotonic clock has a different origin.
 NODE_PROGRAM = """

@@ -1,0 +1,1 @@
+"""What `cluster drill` does with a database besides injecting faults."""

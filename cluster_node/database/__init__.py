@@ -1,0 +1,1 @@
+"""The test client of databases, which drills and tests run. No role installs it."""
