@@ -91,6 +91,9 @@ class DrillTarget:
         balancer: The name of the load balancer, if the target is one or is a part of one.
         leader: Returns the node whose failure clients notice most, according to the status document. It is needed
             only if `members` tell neither a primary nor the holder of a virtual IP.
+        control: A module in `cluster_cli.control`, if the service has faults of its own. Its `FAULTS` lists them
+            (see faults.py there). It can also have a context manager `checking(run, target, stage)`, which
+            surrounds each drill and yields a list for the reasons why the drill fails.
         needs_force: Why the service does not tolerate the failure of a node; empty if it does. If a reason is
             given, the service's drills need `--force`.
         not_survived: The faults that the service does not tolerate, as {name of the fault: reason}.
@@ -123,6 +126,7 @@ class DrillTarget:
     needs_no_client: bool = False
     balancer: str = ""
     leader: Callable[[Document], str | None] | None = None
+    control: str = ""
     needs_force: str = ""
     not_survived: Mapping[str, str] = field(default_factory=dict, hash=False)
     only_process: bool = False

@@ -25,7 +25,7 @@ class Entries(Store):
         nfs: The URL of the share. If it is given, the files are written with NFS instead of through the mount.
     """
 
-    writers, pause, back_off = 2, 0.1, 0.5
+    writers, pause, back_off = 1, 0.15, 0.5  # few files, because a node that returns must heal each of them
     has_folder = False
 
     def write(self, number: int) -> None:

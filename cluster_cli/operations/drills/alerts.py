@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from urllib.parse import quote
 
+from cluster_cli.control.faults import Fault
 from cluster_cli.nodes import monitoring
-from cluster_cli.operations.drills.fault import Fault
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology

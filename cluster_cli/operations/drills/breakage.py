@@ -9,8 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 from types import TracebackType
 from typing import Any
 
+from cluster_cli.control.faults import NO_POWER, ROWS_DELETED, Victim
 from cluster_cli.operations.drills import deleted_rows, node_fault
-from cluster_cli.operations.drills.fault import NO_POWER, ROWS_DELETED, Victim
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.undo import Leftover
 from cluster_cli.runs.run import Run

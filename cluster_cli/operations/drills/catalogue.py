@@ -7,8 +7,8 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.drills import DrillClient, DrillTarget
-from cluster_cli.operations.drills.fault import Fault
-from cluster_cli.operations.drills.faults import FAULTS
+from cluster_cli.control.faults import Fault
+from cluster_cli.operations.drills.faults import faults_of
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import did_you_mean
@@ -66,13 +66,11 @@ def is_measured(topology: Topology, target: DrillTarget, clients: Collection[str
 def _iter_drills(topology: Topology) -> Iterator[Drill]:
     targets = all_targets(topology)
     for target in targets:
-        for fault in FAULTS:
-            fits = fault.nodes <= len(target.nodes) and (fault.affects_process or not target.only_process)
-            if fits and fault.applies(target):
-                impossible = fault.needs_kernel if any(map(topology.shares_kernel, target.nodes)) else ""
-                outage = outage_reason(target, fault, targets)
-                survivable = not outage and (fault.clients_continue or not fault.needs_force)
-                yield Drill(target, fault, impossible, fault.needs_force or outage, survivable)
+        for fault in faults_of(target):
+            impossible = fault.needs_kernel if any(map(topology.shares_kernel, target.nodes)) else ""
+            outage = outage_reason(target, fault, targets)
+            survivable = not outage and (fault.clients_continue or not fault.needs_force)
+            yield Drill(target, fault, impossible, fault.needs_force or outage, survivable)
 
 
 def outage_reason(target: DrillTarget, fault: Fault, targets: Sequence[DrillTarget]) -> str:

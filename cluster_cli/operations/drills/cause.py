@@ -9,13 +9,12 @@ from cluster_cli.base.events import Step
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.members import Members
+from cluster_cli.control.faults import PRIMARY_LOST, UNTIL_BEGUN, FaultError, ImpossibleFaultError, Victim
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.drills import lost_primary
 from cluster_cli.operations.drills.breakage import ActiveFaults
 from cluster_cli.operations.drills.catalogue import Drill
-from cluster_cli.operations.drills.fault import PRIMARY_LOST, UNTIL_BEGUN, Victim
 from cluster_cli.operations.drills.guard import Guard
-from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleFaultError
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
 

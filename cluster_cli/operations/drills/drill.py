@@ -8,18 +8,18 @@ from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.control.drill_client import control_of
+from cluster_cli.control.faults import PRIMARY_LOST, FaultError, ImpossibleFaultError
 from cluster_cli.operations.drills import deleted_rows
 from cluster_cli.operations.drills.baseline import HEALTHY, Baseline
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.cause import InjectedFault, Settings, inject_fault
 from cluster_cli.operations.drills.clients import Clients
 from cluster_cli.operations.drills.declared_clients import check_entries, client_processes, clients_for, prepared
-from cluster_cli.operations.drills.fault import PRIMARY_LOST
+from cluster_cli.operations.drills.faults import own_code
 from cluster_cli.operations.drills.guard import Guard, error_line
 from cluster_cli.operations.drills.job import job_problems, unreported_errors
 from cluster_cli.operations.drills.judge import Observation, failed_checks, judge_drill
 from cluster_cli.operations.drills.lost_primary import rejoin_old_primary
-from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleFaultError
 from cluster_cli.operations.drills.recoveries import (
     LAB_SECONDS,
     MACHINE_SECONDS,
@@ -27,7 +27,6 @@ from cluster_cli.operations.drills.recoveries import (
     recovery_leftovers,
 )
 from cluster_cli.operations.drills.result import DrillResult, format_utc
-from cluster_cli.operations.drills.shipping import shipper_statuses, shipping_problems
 from cluster_cli.operations.drills.watch import NodeSampler, find_state_changes
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.runs.run import Run
@@ -79,15 +78,16 @@ def not_injected_result(
 def observe(run: Run, drill: Drill, guard: Guard, settings: Settings, baseline: Baseline) -> Observation:
     """Inject the fault while the test clients run, and wait until the cluster is healthy again."""
     workspace, emptied_client = run.workspace, deleted_rows.affected_client(run, drill)
-    shipped = shipper_statuses(workspace, drill.target)
+    checking = getattr(own_code(drill.target), "checking", None)
     declared = clients_for(workspace.topology, drill)
     controls = [control_of(workspace, client, settings.clients_on) for client in declared]
     with ExitStack() as cleanup:
+        findings = [cleanup.enter_context(checking(run, drill.target, drill.name))] if checking else []
         ready = [(control, cleanup.enter_context(prepared(control, guard))) for control in controls]
         processes = list(client_processes(ready, drill, {node for _, node in baseline.unhealthy}))
         with ExitStack() as running:
             watch = running.enter_context(NodeSampler(workspace))
-            findings = [running.enter_context(control.watching()) for control in controls]
+            findings += [running.enter_context(control.watching()) for control in controls]
             clients = running.enter_context(Clients(processes))
             unmeasured = failing_clients(clients)
             if emptied_client in unmeasured:
@@ -110,7 +110,6 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings, baseline: 
             rows[name], unreadable = check_entries(control, expected, baseline)
             failed += unreadable
     failures = [problem for found in findings for problem in found]
-    failures += shipping_problems(run, drill.name, shipped)
     if emptied_client:
         try:
             restored = deleted_rows.restore_rows(run, drill, guard, workspace.host(nodes[0]), began)

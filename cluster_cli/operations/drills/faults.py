@@ -1,11 +1,11 @@
-"""List all faults that drills can inject, and define the node, network and process faults."""
+"""Define the node, network and process faults, which many services can have, and list the faults of a target."""
 
 from collections.abc import Callable
+from importlib import import_module
+from types import ModuleType
 
-from cluster_cli.operations.drills.backup_faults import BACKUP_FAULTS
-from cluster_cli.operations.drills.database_faults import DATABASE_FAULTS
-from cluster_cli.operations.drills.expired_certificate import expired_files
-from cluster_cli.operations.drills.fault import (
+from cluster_cli.contract.drills import DrillTarget
+from cluster_cli.control.faults import (
     INVALID_CONFIG,
     NO_POWER,
     RESTART,
@@ -15,8 +15,7 @@ from cluster_cli.operations.drills.fault import (
     Victim,
     full_disk_fault,
 )
-from cluster_cli.operations.drills.hanging_commits import HANGING_COMMITS
-from cluster_cli.operations.drills.log_faults import LOG_FAULTS
+from cluster_cli.operations.drills.expired_certificate import expired_files
 
 KEEP_RUNNING = ("ssh", "cluster-firewall")  # not frozen, so that the control machine can still reach the node
 METRICS_UNIT = "cluster-metrics"  # the unit that reports when certificates expire
@@ -74,7 +73,7 @@ def expire_certificate(victim: Victim) -> Request:
 
 
 NODE_DOWN_ALERTS = ("NodeDown",)
-FAULTS = (
+OUTAGES = (
     Fault(
         "node-killed",
         "{node} loses power, and starts again",
@@ -115,7 +114,7 @@ FAULTS = (
         "servers-cut-off",
         "{node} is cut off from all nodes except the other load balancers",
         cut_servers,
-        applies=lambda target: target.kind == "load-balancer",
+        applies=lambda target: target.balancer and target.port,
         needs_force="clients get errors for at least 6 s with haproxy, and during the whole fault with nginx",
     ),
     Fault(
@@ -137,10 +136,8 @@ FAULTS = (
     process_fault("process-killed", "crashes", "kill"),
     process_fault("process-stopped", "is stopped", "stop", SERVICE_DOWN_ALERTS),
     process_fault("process-frozen", "hangs", "freeze"),
-    *BACKUP_FAULTS,
-    *DATABASE_FAULTS,
-    HANGING_COMMITS,
-    *LOG_FAULTS,
+)
+IMPAIRMENTS = (
     Fault(
         "configuration-broken",
         "{unit} on {node} is restarted with a broken configuration",
@@ -183,3 +180,20 @@ FAULTS = (
         lambda _: {"fault": "delay", "milliseconds": DELAY_MS},
     ),
 )
+
+
+def own_code(target: DrillTarget) -> ModuleType | None:
+    """Return the module with the faults and checks that only this target's service has; None if there is none."""
+    return import_module(f"cluster_cli.control.{target.control}") if target.control else None
+
+
+def faults_of(target: DrillTarget) -> list[Fault]:
+    """Return the faults that a target can have."""
+    faults = (*OUTAGES, *getattr(own_code(target), "FAULTS", ()), *IMPAIRMENTS)
+    return [
+        fault
+        for fault in faults
+        if fault.nodes <= len(target.nodes)
+        and (fault.affects_process or not target.only_process)
+        and fault.applies(target)
+    ]

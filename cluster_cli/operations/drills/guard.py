@@ -24,7 +24,7 @@ from types import TracebackType
 from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.files import open_private
-from cluster_cli.operations.drills import after_kill
+from cluster_cli.control.database.drill import after_kill
 from cluster_cli.operations.drills.recoveries import RECOVERY
 from cluster_cli.operations.drills.undo import ENTRIES, Leftover, undo
 from cluster_cli.render.workspace import Workspace

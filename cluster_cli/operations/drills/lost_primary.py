@@ -12,14 +12,14 @@ from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database import failover
 from cluster_cli.control.database.active_site import active_site
+from cluster_cli.control.database.drill.primaries import bring_back_primary
 from cluster_cli.control.database.drill.schema import CLEANUP_DELAY_SECONDS, remove_rows_later
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.replication.nodes import NodeStates, node_states, writers
+from cluster_cli.control.faults import ImpossibleFaultError
 from cluster_cli.control.progress import progress_reporter
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.guard import Guard, error_line
-from cluster_cli.operations.drills.node_fault import ImpossibleFaultError
-from cluster_cli.operations.drills.primaries import bring_back_primary
 from cluster_cli.operations.drills.recoveries import RECOVERY_KEY, recovery_leftover
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run

@@ -8,22 +8,12 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.node_programs import UNPACK_SCRIPT, program_files
 from cluster_cli.contract.host import Host
+from cluster_cli.control.faults import NO_POWER, FaultError, ImpossibleFaultError, Victim
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.drills.fault import NO_POWER, Victim
 from cluster_cli.providers.loading import open_provider
 from cluster_node.drill.fault import REFUSED_PREFIX
-
-
-class FaultError(ClusterError):
-    """Raised if a fault could not be injected, or was injected only in part."""
-
-
-class ImpossibleFaultError(FaultError):
-    """Raised if a fault is not possible on this node."""
-
 
 GRACE_SECONDS = 5  # systemd stops the unit this long after the planned end, if the program still runs
 # A Python program for the node. It starts the fault as a systemd unit, and prints how many seconds ago the fault

@@ -29,6 +29,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             unit="",
             port=0,
             needs_no_client=True,
+            control="backup.drill",
             # If databases are backed up, their targets already test the faults that hit a whole backup node. The
             # other targets then skip these faults.
             only_process=bool(databases) and name not in databases,

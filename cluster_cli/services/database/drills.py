@@ -31,6 +31,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             database.engine,
             DATABASE_PORT,
             clients=(client(topology, first_site(topology, name)),),
+            control="database.drill.faults",
             needs_force=force_reason(database),
             not_survived={"port-blocked": BLOCKED_PORT_REASON} if database.mode == "group_replication" else {},
             data=DATA_FOLDER,

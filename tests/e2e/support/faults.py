@@ -5,8 +5,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from itertools import pairwise
 
+from cluster_cli.control.faults import Victim
 from cluster_cli.operations.drills import catalogue, node_fault, undo
-from cluster_cli.operations.drills.fault import Victim
 from cluster_node.drill.verdict import OK
 from cluster_node.drill.web import WebClients
 

@@ -7,11 +7,11 @@ import pytest
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.nodes import monitoring
 from cluster_cli.operations.drills.alerts import AlertCheck, check_alerts, min_detectable_seconds
-from cluster_cli.operations.drills.faults import FAULTS
+from cluster_cli.operations.drills.faults import IMPAIRMENTS, OUTAGES
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
 
-BY_NAME = {fault.name: fault for fault in FAULTS}
+BY_NAME = {fault.name: fault for fault in (*OUTAGES, *IMPAIRMENTS)}
 TOPOLOGY = """
 name: shop
 provider: podman

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.control.faults import Victim
 from cluster_cli.operations.drills.catalogue import Drill, drills_document, list_drills, select_drills
 from cluster_cli.operations.drills.consent import is_in_window, refuse_unrunnable
-from cluster_cli.operations.drills.fault import Victim
 from cluster_cli.operations.drills.guard import remaining_leftovers
 from cluster_cli.operations.drills.watch import Sample, find_state_changes
 from cluster_cli.render.load import parse

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from cluster_cli.base import events
+from cluster_cli.control.faults import FaultError
 from cluster_cli.operations.drills import baseline, cause, drill, judge, series
 from cluster_cli.operations.drills.baseline import Baseline
-from cluster_cli.operations.drills.node_fault import FaultError
 from cluster_cli.operations.drills.result import DrillResult
 from cluster_cli.runs.run import Run
 from cluster_cli.runs.verify import VerifyResult, report_message

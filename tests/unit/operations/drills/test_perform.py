@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
+from cluster_cli.control.faults import FaultError, ImpossibleFaultError
 from cluster_cli.operations.drills import cause, drill
 from cluster_cli.operations.drills.catalogue import Drill, list_drills, select_drills
 from cluster_cli.operations.drills.guard import Guard
-from cluster_cli.operations.drills.node_fault import FaultError, ImpossibleFaultError
 from cluster_cli.operations.drills.result import FAILED, IMPOSSIBLE
 from cluster_cli.render.load import parse
 

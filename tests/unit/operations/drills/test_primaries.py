@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.operations.drills import lost_primary, primaries, recoveries
+from cluster_cli.control.database.drill import primaries
+from cluster_cli.operations.drills import lost_primary, recoveries
 from cluster_cli.render.load import parse
 from cluster_cli.services.database.replication_node import NodeState
 

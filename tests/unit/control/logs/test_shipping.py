@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.operations.drills import shipping
+from cluster_cli.control.logs import shipping
 
 RUN: Any = SimpleNamespace(workspace=SimpleNamespace(host=str), emit=lambda _: None)
 BEFORE = {"until": 50, "error": "", "refused": 2, "lost_bytes": 9}

@@ -1,4 +1,4 @@
-"""Define the class that describes a fault.
+"""Describe the faults that `cluster drill` injects.
 
 Each fault has a "request": a mapping that tells the program `cluster_node.drill.fault` what to do on a node.
 """
@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.host import Host
 from cluster_cli.render.workspace import Workspace
@@ -22,6 +23,14 @@ UNTIL_BEGUN = "until_begun"  # a request key; see `preparation` in the class Fau
 RESTART = ["systemctl", "restart", "--no-block"]
 INVALID_CONFIG = "this line is no valid configuration {\n"
 SERVICE_DOWN_ALERTS = ("ServiceDown", "BalancerDown", "DatabaseServerDown", "CacheServerDown")
+
+
+class FaultError(ClusterError):
+    """Raised if a fault could not be injected, or was injected only in part."""
+
+
+class ImpossibleFaultError(FaultError):
+    """Raised if a fault is not possible on this node."""
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.operations.drills import recoveries
+from cluster_cli.control.database.drill import recovery
 from tests.unit.control.database.group_replication.test_recover import (
     GROUP,
     OTHER,
@@ -28,9 +28,9 @@ def bootstrap_nodes(
     live: Any = FakeDatabase(dict(first))
     nodes: list[str] = []
     live.report = lambda *_: None
-    monkeypatch.setattr(recoveries.time, "sleep", lambda _: live.answers.update(later or {}))
-    monkeypatch.setattr(recoveries.recover, "start_group", lambda _, plan: nodes.append(plan.node))
-    recoveries.restart_group(live, failed)
+    monkeypatch.setattr(recovery.time, "sleep", lambda _: live.answers.update(later or {}))
+    monkeypatch.setattr(recovery.recover, "start_group", lambda _, plan: nodes.append(plan.node))
+    recovery.restart_group(live, failed)
     return nodes
 
 

@@ -1,8 +1,9 @@
 """Define the faults that are specific to database servers. Only `primary-lost` can replace a node's data."""
 
+from cluster_cli.control.database.drill.hanging_commits import HANGING_COMMITS
 from cluster_cli.control.database.drill.schema import ACCOUNT, if_writable_command
 from cluster_cli.control.database.live import CLIENTS
-from cluster_cli.operations.drills.fault import (
+from cluster_cli.control.faults import (
     NO_POWER,
     PRIMARY_LOST,
     SERVICE_DOWN_ALERTS,
@@ -46,7 +47,7 @@ def cut_all_links(victim: Victim) -> Request:
     return {"fault": "cut", "from": victim.addresses(members - {victim.host.name})}
 
 
-DATABASE_FAULTS = (
+FAULTS = (
     Fault(
         "all-links-cut",
         "all members of the group are cut off from each other",
@@ -93,4 +94,5 @@ DATABASE_FAULTS = (
         applies=lambda target: target.waits_for_replica and target.unit == "mysql",
         needs_force="nobody can log in to the primary until the drill restarts it",
     ),
+    HANGING_COMMITS,
 )

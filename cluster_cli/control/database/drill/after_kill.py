@@ -1,6 +1,6 @@
 """Recover a database after a drill (a test that injects a fault) was killed or interrupted.
 
-These functions are called by the guard (guard.py), a separate process that undoes the changes of such a drill.
+The guard (operations/drills/guard.py) calls these functions. It is a separate process that undoes such a drill.
 A "leftover" describes a change that the guard must undo.
 """
 
@@ -10,15 +10,16 @@ from collections.abc import Mapping
 from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database import failover
+from cluster_cli.control.database.drill.primaries import bring_back_primary
+from cluster_cli.control.database.drill.recovery import recover_database
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.replication.nodes import node_states, writers
 from cluster_cli.control.database.shell import find_writer
-from cluster_cli.operations.drills.primaries import bring_back_primary
-from cluster_cli.operations.drills.recoveries import MACHINE_SECONDS, recover_database
-from cluster_cli.operations.drills.undo import Leftover
 from cluster_cli.render.workspace import Workspace
 from cluster_node.replication.paths import COPY_LOCK, RUN
 
+Leftover = Mapping[str, str]
+BOOT_SECONDS = 600.0
 NO_COPY_RUNNING = f"test ! -e {RUN}/{COPY_LOCK} || flock --nonblock --shared {RUN}/{COPY_LOCK} true"
 
 
@@ -36,7 +37,7 @@ def wait_for_nodes(workspace: Workspace, leftover: Leftover) -> None:
     """
     live = live_database(workspace, leftover)
     codes: Mapping[str, int] = {}
-    for _ in attempts(MACHINE_SECONDS, interval=1):
+    for _ in attempts(BOOT_SECONDS, interval=1):
         codes = live.on_all(live.nodes, lambda node: live.run(node, NO_COPY_RUNNING).rc)
         if not any(codes.values()):
             return
@@ -49,7 +50,7 @@ def recover(workspace: Workspace, leftover: Leftover) -> None:
     live, old_primary = live_database(workspace, leftover), leftover.get("old_primary")
     if old_primary:
         finish_failover(live, old_primary)
-    recover_database(live, leftover)
+    recover_database(live, int(leftover["failed"]))
     try:
         find_writer(live)
     except ClusterError as error:

@@ -7,7 +7,8 @@ from fnmatch import fnmatch
 from secrets import token_hex
 
 from cluster_cli.contract.drills import DrillTarget
-from cluster_cli.operations.drills.fault import (
+from cluster_cli.control.backup.missing_path import MISSING_PATH, with_missing_path
+from cluster_cli.control.faults import (
     INVALID_CONFIG,
     ROWS_DELETED,
     Fault,
@@ -16,7 +17,6 @@ from cluster_cli.operations.drills.fault import (
     combine_requests,
     full_disk_fault,
 )
-from cluster_cli.operations.drills.missing_path import MISSING_PATH, with_missing_path
 from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
 from cluster_node.backup.settings import LOCKS_DIR
 
@@ -97,7 +97,7 @@ def fill_repository_request(victim: Victim) -> Request:
     )
 
 
-BACKUP_FAULTS = (
+FAULTS = (
     Fault(
         "backup-killed",
         "a backup on {node} is killed, and then repeated",

@@ -2,9 +2,8 @@
 
 import re
 
+from cluster_cli.control.faults import ImpossibleFaultError, Request, Victim
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.drills.fault import Request, Victim
-from cluster_cli.operations.drills.node_fault import ImpossibleFaultError
 from cluster_cli.topology.backup import FILES_PORT
 
 MISSING_PATH = "/cluster-drill-missing"

@@ -4,8 +4,14 @@ A sender sends a node's logs to the receivers. A shipper runs on a receiver, and
 destinations.
 """
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.host import Host
-from cluster_cli.operations.drills.fault import RESTART, Fault, Request, Victim, combine_requests
+from cluster_cli.control.faults import RESTART, Fault, Request, Victim, combine_requests
+from cluster_cli.control.logs.shipping import shipper_statuses, shipping_problems
+from cluster_cli.runs.run import Run
 from cluster_cli.services.logs.service import SENDER, SHIPPER, SHIPPER_DIRECTORY
 from cluster_cli.topology.logs import LOGS_PORT
 
@@ -20,6 +26,15 @@ FLOOD = (
     "systemd-run --quiet --collect --wait --unit=cluster-drill-flood --property=LogRateLimitBurst=500 "
     "--property=LogRateLimitIntervalSec=30s seq --format=flood-of-a-drill-%g 100000"
 )
+
+
+@contextmanager
+def checking(run: Run, target: DrillTarget, stage: str) -> Iterator[list[str]]:
+    """Check that the destinations get all records of a shipper's drill. Afterwards, the list has the problems."""
+    problems: list[str] = []
+    before = shipper_statuses(run.workspace, target)
+    yield problems
+    problems += shipping_problems(run, stage, before)
 
 
 def edit_sender_config(pattern: str, replacement: str) -> Request:
@@ -58,7 +73,7 @@ def destinations(host: Host, *, with_secret: bool = False) -> list[str]:
     return [f"{row['name']} ({row['url']})" for row in host.vars["logs_ship"] if row["secret"] or not with_secret]
 
 
-LOG_FAULTS = (
+FAULTS = (
     sender_fault(
         "queue-full",
         f"{{unit}} on {{node}} cannot reach any receiver, and its queues hold only {SHORT_QUEUE} records",

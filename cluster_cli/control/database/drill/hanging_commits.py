@@ -8,8 +8,7 @@ commit, and then it makes another member rejoin.
 from cluster_cli.control.database.drill.schema import PROBE_TABLE, SCHEMA
 from cluster_cli.control.database.live import CLIENTS, LiveDatabase
 from cluster_cli.control.database.shell import find_writer
-from cluster_cli.operations.drills.fault import UNTIL_BEGUN, Fault, Request, Victim, combine_requests
-from cluster_cli.operations.drills.node_fault import ImpossibleFaultError
+from cluster_cli.control.faults import UNTIL_BEGUN, Fault, ImpossibleFaultError, Request, Victim, combine_requests
 
 CLIENT, TABLE = CLIENTS["mysql"], f"{SCHEMA}.{PROBE_TABLE}"
 MEMBERS_TABLE = "performance_schema.replication_group_members"

@@ -1,0 +1,1 @@
+"""Code that changes the running backup service."""
