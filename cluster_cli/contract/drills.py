@@ -35,7 +35,7 @@ class DrillClient:
         writes: Whether the client writes numbered entries. Each acknowledged entry must exist after the drill.
         copies: The nodes that must each have all entries. The program reads the entries on each of them. If there
             are none, it reads them once, where it wrote them.
-        catch_up_seconds: How long the entries may take to reach all copies.
+        catch_up_seconds: How long to wait for further entries to reach a copy that lacks some.
         in_order: Whether the entries reach a copy in the order of their numbers.
         lasting: Whether the entries stay until they are removed. They are then removed even if the drill is
             killed.

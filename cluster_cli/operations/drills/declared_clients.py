@@ -1,10 +1,10 @@
 """Select the test clients that the services declare, place them, and check their entries after the fault."""
 
 import sys
+import time
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
 
-from cluster_cli.base.attempts import attempts
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.drills import DrillClient
 from cluster_cli.control.drill_client import ClientControl, Found, Settings
@@ -14,6 +14,8 @@ from cluster_cli.operations.drills.clients import ClientProcess
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.undo import ENTRIES
 from cluster_cli.topology.model import Topology
+
+READ_INTERVAL = 2.0
 
 
 def clients_for(topology: Topology, drill: Drill) -> list[DrillClient]:
@@ -59,17 +61,22 @@ def nodes_for(client: DrillClient, drill: Drill, unhealthy: Collection[str] = ()
 
 
 def read_entries(control: ClientControl, expected: set[int]) -> Found:
-    """Wait a limited time for the `expected` entries to reach every copy of the data. Return what each copy has.
+    """Wait for the `expected` entries to reach every copy of the data. Return what each copy has.
 
-    If entries arrive in order, the wait ends when the last one has arrived and no more follow.
+    The wait ends if no entry arrives for `catch_up_seconds`. If entries arrive in order, it also ends when the
+    last one has arrived and no more follow.
     """
     found: Found = {}
-    for _ in attempts(control.client.catch_up_seconds, interval=1):
+    most, progress_at = 0, time.monotonic()
+    while True:
         previous, found = found, control.read(expected)
-        needed = set(sorted(expected)[-1:]) if control.client.in_order and found == previous else expected
-        if all(numbers is not None and needed <= numbers for numbers in found.values()):
-            break
-    return found
+        needed = {max(expected)} if control.client.in_order and found == previous else expected
+        if (count := sum(len(expected & (numbers or set())) for numbers in found.values())) > most:
+            most, progress_at = count, time.monotonic()
+        is_complete = all(numbers is not None and needed <= numbers for numbers in found.values())
+        if is_complete or time.monotonic() - progress_at >= control.client.catch_up_seconds:
+            return found
+        time.sleep(READ_INTERVAL)
 
 
 def check_entries(

@@ -11,7 +11,7 @@ from cluster_cli.control.drill_client import control_of
 from cluster_cli.control.faults import PRIMARY_LOST, FaultError, ImpossibleFaultError
 from cluster_cli.operations.drills import deleted_rows
 from cluster_cli.operations.drills.baseline import HEALTHY, Baseline
-from cluster_cli.operations.drills.catalogue import Drill
+from cluster_cli.operations.drills.catalogue import Drill, all_targets
 from cluster_cli.operations.drills.cause import InjectedFault, Settings, inject_fault
 from cluster_cli.operations.drills.clients import Clients
 from cluster_cli.operations.drills.declared_clients import check_entries, client_processes, clients_for, prepared
@@ -102,6 +102,7 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings, baseline: 
             nodes, began, ended = injected.nodes, injected.began, injected.ended
             failed = list(run_post_fault_steps(run, drill, injected))
             healthy_at, problems = wait_until_healthy(run, drill, baseline)
+        stopped_at, backlog = healthy_at, copy_backlog(run, drill) if problems else 0
         unmeasured.update(clients.excuse(nodes, keep_times=drill.fault.affects_process or not drill.fault.nodes))
         rows: dict[str, list[set[int]]] = {}
         for control in (control for control in controls if control.client.writes):
@@ -109,6 +110,9 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings, baseline: 
             expected = clients.acknowledged(name, since=ended if name == emptied_client else 0)
             rows[name], unreadable = check_entries(control, expected, baseline)
             failed += unreadable
+    while problems and backlog:  # the wait continues, without clients, while a node catches up
+        healthy_at, problems = wait_until_healthy(run, drill, baseline)
+        backlog = left if (left := copy_backlog(run, drill)) < backlog else 0
     failures = [problem for found in findings for problem in found]
     if emptied_client:
         try:
@@ -119,7 +123,7 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings, baseline: 
     problems += [*failed, *guard.new_failures()]
     state_changes = list(find_state_changes(watch.samples, began))
     return Observation(
-        nodes, began, ended, healthy_at, problems, clients, unmeasured, rows, state_changes, failures
+        nodes, began, ended, healthy_at, problems, clients, unmeasured, rows, state_changes, failures, stopped_at
     )
 
 
@@ -136,6 +140,14 @@ def run_post_fault_steps(run: Run, drill: Drill, injected: InjectedFault) -> Ite
         yield injected.failover_error
     if drill.fault.name == PRIMARY_LOST:
         yield from rejoin_old_primary(run, drill, host.name, repair_seconds(run))
+
+
+def copy_backlog(run: Run, drill: Drill) -> int:
+    """Return how many items, such as files, the services on the drill's nodes have yet to copy between nodes."""
+    topology, nodes = run.workspace.topology, set(drill.target.nodes)
+    document = gather(topology, run.workspace.inventory)
+    groups = (group for target in all_targets(topology) for group in target.members)
+    return sum(group.backlog(document) for group in groups if nodes & set(group.nodes))
 
 
 def repair_seconds(run: Run) -> float:

@@ -39,6 +39,7 @@ class Observation:
             A set contains the IDs of the client's writes that were found on that node.
         changes: The state changes of the nodes, as (time, node, description).
         failures: Further reasons why the drill fails, even if the cluster is healthy.
+        stopped_at: When the clients stopped, if that was before `healthy_at`.
     """
 
     nodes: Sequence[str]
@@ -51,6 +52,7 @@ class Observation:
     rows: Mapping[str, Sequence[set[int]]]
     changes: Sequence[tuple[float, str, str]]
     failures: Sequence[str] = ()
+    stopped_at: float | None = None
 
 
 def judge_drill(
@@ -61,7 +63,9 @@ def judge_drill(
     failure = observed.clients.failure
     unmeasured = dict.fromkeys(observed.clients.names, failure) if failure else observed.unmeasured
     all_measurements = [
-        measure_client(name, results, began, observed.healthy_at, observed.rows.get(name, ()))
+        measure_client(
+            name, results, began, observed.stopped_at or observed.healthy_at, observed.rows.get(name, ())
+        )
         for name in observed.clients.names
     ]
     measurements = [client for client in all_measurements if client.name not in unmeasured]

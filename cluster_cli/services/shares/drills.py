@@ -51,6 +51,7 @@ def mount_clients(topology: Topology, name: str) -> Iterator[DrillClient]:
             nodes=share.mount.nodes,
             writes=True,
             copies=(*share.nodes, *without_brick[:1]),
+            catch_up_seconds=150,  # GlusterFS looks for files to heal once a minute
             lasting=True,
         )
 

@@ -1,6 +1,8 @@
 """If a fault cannot be fully injected, the series of drills continues only if the cluster is healthy."""
 
+from contextlib import nullcontext
 from pathlib import Path
+from random import Random
 from types import SimpleNamespace
 from typing import Any
 
@@ -8,6 +10,7 @@ import pytest
 
 from cluster_cli.control.faults import FaultError, ImpossibleFaultError
 from cluster_cli.operations.drills import cause, drill
+from cluster_cli.operations.drills.baseline import HEALTHY
 from cluster_cli.operations.drills.catalogue import Drill, list_drills, select_drills
 from cluster_cli.operations.drills.guard import Guard
 from cluster_cli.operations.drills.result import FAILED, IMPOSSIBLE
@@ -92,3 +95,23 @@ def test_all_nodes_lose_power_at_the_same_time(monkeypatch: pytest.MonkeyPatch) 
     monkeypatch.setattr(cause, "Victim", lambda *_: None)
     start_times = cause.inject_on_all(RUN, drill_named("database/main/all-nodes-killed"), breakage, settings)
     assert set(start_times) == {"a", "b", "c"}
+
+
+@pytest.mark.parametrize(("unhealed", "is_healthy"), [([9, 9, 5, 5, 0, 0], True), ([9, 9, 5, 5, 5, 5], False)])
+def test_a_drill_waits_beyond_its_limit_while_files_heal(
+    unhealed: list[int],
+    is_healthy: bool,
+    monkeypatch: pytest.MonkeyPatch,  # noqa: FBT001
+) -> None:
+    counts = iter(unhealed)
+    monkeypatch.setattr(drill, "wait_until_healthy", lambda *_: (1.0, ["unhealed"] * bool(next(counts))))
+    monkeypatch.setattr(drill, "copy_backlog", lambda *_: next(counts))
+    monkeypatch.setattr(drill, "clients_for", lambda *_: [])
+    monkeypatch.setattr(drill, "NodeSampler", lambda _: nullcontext(SimpleNamespace(samples={})))
+    monkeypatch.setattr(drill, "inject_fault", lambda *_: cause.InjectedFault(["a"], 0, 1, ""))
+    monkeypatch.setattr(drill, "WARM_UP_SECONDS", 0)
+    guard: Any = SimpleNamespace(new_failures=list)
+    observed = drill.observe(
+        RUN, drill_named("database/main/node-killed"), guard, cause.Settings(1, Random()), HEALTHY
+    )
+    assert (not observed.problems, list(counts)) == (is_healthy, [])
