@@ -21,7 +21,7 @@ from cluster_cli.commands.options import cluster_argument
 @click.option("-w", "--write", type=click.Path(dir_okay=False, path_type=Path), help="Write to this file.")
 @click.option("--live", is_flag=True, help="Colour the nodes by their current health. Requires `-f svg`.")
 def command(cluster: Path, form: str, write: Path | None, live: bool) -> None:
-    """Draw the topology: clients, virtual IPs, load balancers and servers.
+    """Draw the topology: each service with its nodes, and the connections between the services.
 
     \b
     cluster graph shop -f svg -w shop.svg

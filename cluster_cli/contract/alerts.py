@@ -1,10 +1,11 @@
 """Prometheus alerting and recording rules."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from cluster_cli.topology.fields import SECOND
+from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.monitoring import Monitoring, Severity
 
 RUNBOOK = "docs/how-to/alerts.md#{}"
@@ -74,3 +75,15 @@ def absent_expr(metric: str, label: str, names: Iterable[str]) -> str:
     return " or ".join(
         f'label_replace(absent({metric}{{{label}="{name}"}} == 1), "{label}", "{name}", "", "")' for name in names
     )
+
+
+def server_up_expr(balancer: LoadBalancer, backends: Sequence[str]) -> str:
+    """Return PromQL that is 1 if all load balancer nodes consider a server up, and otherwise 0.
+
+    base/haproxy.py describes the states of haproxy's servers.
+    """
+    selector = f'instance=~"{"|".join(balancer.nodes)}",proxy=~"{"|".join(backends)}"'
+    if balancer.engine == "nginx":
+        return f"min by (proxy, server) (cluster_backend_server_up{{{selector}}})"
+    state = f'max by (instance, proxy, server) (haproxy_server_status{{{selector},state=~"UP|DRAIN"}})'
+    return f"min by (proxy, server) ({state})"

@@ -58,6 +58,12 @@ def with_frontend(balancer: LoadBalancer, frontend: ServiceFrontend) -> LoadBala
     )
 
 
+def scheme(frontend: Frontend) -> str:
+    """Return the protocol of a frontend: http, https, tcp or tls."""
+    plain, over_tls = {"http": ("http", "https"), "tcp": ("tcp", "tls")}[frontend.mode]
+    return over_tls if frontend.tls else plain
+
+
 def port_field(balancer: str, name: str, frontend: Frontend) -> FieldPath:
     """Return the path of the topology field that sets the port of a frontend."""
     if isinstance(frontend, ServiceFrontend):

@@ -21,6 +21,10 @@ from cluster_cli.contract.declarations import (
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.frontends import ServiceFrontend
 from cluster_cli.contract.members import Members
+from cluster_cli.contract.picture import (
+    Group,
+    Link,
+)
 from cluster_cli.contract.precheck import Precheck
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.contract.status import Status
@@ -96,6 +100,7 @@ class Service:
         snapshots: Returns the snapshots of the service's data that are backed up.
         drills: Returns the targets into which `cluster drill` can inject faults.
         status: The service's parts of the output of `cluster status`.
+        picture: Returns the service's groups of nodes for the picture and the status page, and their links.
         precheck: Checks the nodes before a run changes them.
         needs: The names of the services that must be set up first, if the topology has them. They come earlier in
             `SERVICES`, and never run in parallel with this service.
@@ -135,6 +140,7 @@ class Service:
     snapshots: Callable[[Topology], Iterable[Snapshots]] = no_items
     drills: Callable[[Topology], Iterable[DrillTarget]] = no_items
     status: tuple[Status[Any], ...] = ()
+    picture: Callable[[Topology], Iterable[Group | Link]] = no_items
     precheck: Precheck | None = None
     needs: tuple[str, ...] = ()
     accounts: Callable[[Topology], Iterable[SystemAccount]] = no_items

@@ -14,16 +14,11 @@ from markupsafe import Markup, escape
 
 from cluster_cli.base.run_results import RECENT_RUNS, TONES
 from cluster_cli.render.cluster import cluster_of
-from cluster_cli.render.drawing import svg
+from cluster_cli.render.drawing import PHONE_WIDTH, Picture, svg
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.picture import build_picture
-from cluster_cli.services.backup import status as state
-from cluster_cli.services.database.frontends import WRITE
-from cluster_cli.services.database.replication_node import format_delay
 from cluster_cli.services.monitoring import alerts, health
 from cluster_cli.services.monitoring.disk import used_fraction
-from cluster_cli.topology.database_copies import backup_nodes_of
-from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import CRITICAL, Monitoring
 
@@ -31,18 +26,15 @@ PATH = "/consoles/index.html"
 ANY_NODE = "ANY-NODE"  # a placeholder; it cannot clash with node names, which are in lower case
 HOUR, BAR_SECONDS = 3600, 120  # the seconds that a whole chart covers, and the seconds that one bar covers
 MIN_REFRESH_SECONDS = 5  # browsers reload the page no more often than this
-# The format and the query of each number in a node's row. In the queries, % stands for the node's label selector.
+# The label, format and query of each number in a node's row. In the queries, % stands for the node's selector.
 FIGURES = (
-    ("%.2f", "node_load1{%}"),
-    ("%.0f %%", "100 - 100 * node_memory_MemAvailable_bytes{%} / node_memory_MemTotal_bytes{%}"),
-    ("%.0f %%", f"""ceil(100 * {used_fraction('{%,mountpoint="/"}')})"""),
+    ("load", "%.2f", "node_load1{%}"),
+    ("memory", "%.0f %%", "100 - 100 * node_memory_MemAvailable_bytes{%} / node_memory_MemTotal_bytes{%}"),
+    ("disk", "%.0f %%", f"""ceil(100 * {used_fraction('{%,mountpoint="/"}')})"""),
 )
-CLOCK_FIGURE = ("%+.2f ms", "1000 * cluster_clock_offset_seconds{%}")
+CLOCK_FIGURE = ("clock", "%+.2f ms", "1000 * cluster_clock_offset_seconds{%}")
 RUN_STARTS = "max by (run, verb, about, who, result) (cluster_run_started_timestamp_seconds)"
 RUNS_QUERY = f"sort_desc(topk({RECENT_RUNS}, {RUN_STARTS}))"
-# Maps each kind of backup job to its column in the backup table. The column "copy" is for the backups themselves,
-# "fetch" for binary logs, and "proof" for the restore test.
-COLUMNS = {"copies": "copy", "files": "copy", "own": "copy", "binlogs": "fetch", "proof": "proof"}
 Row = dict[str, Any]
 
 
@@ -50,9 +42,9 @@ def render_page(topology: Topology, monitoring: Monitoring, inventory: Inventory
     """Return the text of the page for one monitoring node."""
     interval = monitoring.interval_seconds
     bar_seconds = max(BAR_SECONDS, 2 * interval)
-    nodes, virtual_ips = list(node_rows(inventory)), list(virtual_ip_rows(topology))
-    marks = [(row["name"], row["variable"], row["state"]) for row in (*nodes, *virtual_ips)]
-    drawing = svg(build_picture(topology, inventory), {name: f"[[ ${variable} ]]" for name, variable, _ in marks})
+    picture, nodes = build_picture(topology, inventory), list(node_rows(topology, inventory))
+    marks = [*((row["name"], row["variable"], row["state"]) for row in nodes), *address_marks(picture)]
+    health_by_name = {name: f"[[ ${variable} ]]" for name, variable, _ in marks}
     return (
         environment()
         .get_template("page.html.j2")
@@ -67,22 +59,16 @@ def render_page(topology: Topology, monitoring: Monitoring, inventory: Inventory
             state=health.NODE_STATE_METRIC,
             problem=health.PROBLEM_METRIC,
             problems=[
-                (problem.name, placeholders_to_actions(problem.summary))
-                for problem in health.all_problem_rules(cluster_of(topology))
-                if problem.name != "alert"
+                problem for problem in health.all_problem_rules(cluster_of(topology)) if problem.name != "alert"
             ],
             marks=marks,
-            holders=possible_holders(topology),
-            drawing=drawing,
-            virtual_ips=virtual_ips,
-            server_states=health.ONE_SERVER_STATES,
-            has_clock=bool(inventory.group("ntp")),
-            backends=list(backend_rows(topology)),
-            databases=list(database_rows(topology)),
+            drawing=svg(picture, health_by_name),
+            narrow_drawing=svg(picture, health_by_name, PHONE_WIDTH),
+            groups=[group for group in picture.groups if group.lines],
+            actions=placeholders_to_actions,
             alerts=sorted(alert_rows(topology, node), key=lambda row: bool(row["tone"] != "bad")),
             own_alerts=own_alerts_query(topology, node) if monitoring.rules else "",
-            asked=request_rate_query(topology, bar_seconds),
-            backups=list(backup_rows(topology)),
+            asked=request_rate_query(picture, bar_seconds),
             runs=RUNS_QUERY,
             tones=TONES,
             nodes=nodes,
@@ -115,9 +101,9 @@ def environment() -> Environment:
     )
 
 
-def node_rows(inventory: Inventory) -> Iterator[Row]:
+def node_rows(topology: Topology, inventory: Inventory) -> Iterator[Row]:
     """Yield each node with the queries for its row."""
-    figures = (*FIGURES, CLOCK_FIGURE) if inventory.group("ntp") else FIGURES
+    figures = (*FIGURES, CLOCK_FIGURE) if topology.time else FIGURES
     for number, host in enumerate(inventory.hosts):
         selector = f'instance="{host.name}"'
         yield {
@@ -125,82 +111,19 @@ def node_rows(inventory: Inventory) -> Iterator[Row]:
             "address": host.address,
             "variable": f"node{number}",
             "state": f"{health.NODE_STATE_METRIC}{{{selector}}}",
-            "figures": [(format_string, expr.replace("%", selector)) for format_string, expr in figures],
+            "figures": [(label, form, expr.replace("%", selector)) for label, form, expr in figures],
         }
 
 
-def virtual_ip_rows(topology: Topology) -> Iterator[Row]:
-    """Yield each virtual IP. Its state is bad unless exactly one node holds it, or a silent node may hold it."""
-    for name, balancer in topology.load_balancers.items():
-        for vip in balancer.virtual_ips:
-            held = f'cluster_virtual_ip_held{{address="{vip.address}"}}'
-            nobody = f"count({held} == 0) == {len(balancer.nodes)}"
-            yield {
-                "name": str(vip.address),
-                "address": str(vip.address),
-                "balancer": name,
-                "prefer": vip.prefer or "",
-                "variable": f"vip{str(vip.address).replace('.', '_').replace(':', '_')}",
-                "held": f"{held} == 1",
-                "state": f"2 * (count({held} == 1) != bool 1) or 0 * ({nobody}) + 2",
-                "nobody": nobody,
-            }
+def address_marks(picture: Picture) -> Iterator[tuple[str, str, str]]:
+    """Yield each address that a node must hold, with its variable and the query for its state.
 
-
-def backend_rows(topology: Topology) -> Iterator[Row]:
-    """Yield each backend with the query for its servers."""
-    for name, balancer in topology.load_balancers.items():
-        for key in balancer.backends:
-            yield {
-                "balancer": name,
-                "name": key,
-                "servers": health.server_state_expr(balancer, key),
-            }
-
-
-def database_rows(topology: Topology) -> Iterator[Row]:
-    """Yield each database with the query for its writable nodes."""
-    for name, database in topology.databases.items():
-        yield {
-            "name": name,
-            "engine": database.engine,
-            "mode": database.mode,
-            "nodes": database.nodes,
-            "delayed": {node: format_delay(database.delay(node)) for node in database.delayed},
-            "one_writer": database.mode != "galera",
-            "writers": writers_query(name, database),
-            "nobody": no_writer_query(name, database),
-        }
-
-
-def writers_query(name: str, database: Database) -> str:
-    """Return the query for the nodes that accept writes.
-
-    For a Galera database behind load balancers, only the node that the load balancers send writes to counts.
+    The state is bad unless exactly one node holds the address, or a silent node may hold it.
     """
-    writable = f'cluster_database_writable{{database="{name}"}} == 1'
-    if database.mode != "galera" or not database.through:
-        return writable
-    chosen_server = f'max by (server) (cluster_backend_chosen_server{{proxy="{name}-{WRITE}"}})'
-    return f'label_replace({chosen_server}, "instance", "$1", "server", "(.*)") and on (instance) {writable}'
-
-
-def no_writer_query(name: str, database: Database) -> str:
-    """Return a query that has a result if all nodes, or the load balancers, report that no node accepts writes."""
-    by_nodes = f'count(cluster_database_writable{{database="{name}"}} == 0) == {len(database.nodes)}'
-    return f'{by_nodes} or max(haproxy_server_status{{proxy="{name}-{WRITE}",state=~"UP|DRAIN"}}) == 0'
-
-
-def backup_rows(topology: Topology) -> Iterator[Row]:
-    """Yield a row for each backup on each backup node. The row has a metric label selector for each column."""
-    for name, kinds in state.kinds_by_backup(topology).items():
-        for node in backup_nodes_of(topology, name):
-            selector = f'database="{name}",instance="{node}"'
-            yield {
-                "name": name,
-                "node": node,
-                "kinds": {COLUMNS[kind]: f'{{{selector},kind="{kind}"}}' for kind in kinds},
-            }
+    lines = (line for group in picture.groups for line in group.lines if line.label in group.addresses)
+    for number, line in enumerate(lines):
+        nobody = f"count({line.holder} == 0) == {len(line.candidates)}"
+        yield line.label, f"address{number}", f"2 * (count({line.holder} == 1) != bool 1) or 0 * ({nobody}) + 2"
 
 
 def alert_rows(topology: Topology, node: str) -> Iterator[Row]:
@@ -228,20 +151,13 @@ def own_alerts_query(topology: Topology, node: str) -> str:
     return f'ALERTS_FOR_STATE{{alertname!~"{names}"}} and ignoring (alertstate) ALERTS{{alertstate="firing"}}'
 
 
-def request_rate_query(topology: Topology, bar_seconds: int) -> str:
-    """Return the query for haproxy's request rate, scaled to a maximum of 10, or "" if haproxy is not used."""
-    if not any(balancer.engine == "haproxy" for balancer in topology.load_balancers.values()):
+def request_rate_query(picture: Picture, bar_seconds: int) -> str:
+    """Return the query for the rate of requests, scaled to a maximum of 10; "" if no group counts requests."""
+    if not (counters := "|".join(dict.fromkeys(group.requests for group in picture.groups if group.requests))):
         return ""
-    rate = f"sum(rate(haproxy_frontend_http_requests_total[{bar_seconds}s]%s))"
+    rate = f'sum(rate({{__name__=~"{counters}"}}[{bar_seconds}s]%s))'
     peak = f"max_over_time({rate % ''}[{HOUR}s:{bar_seconds}s])"
     return f"10 * {rate % ' offset %ds'} / ignoring () ({peak} > 0)"
-
-
-def possible_holders(topology: Topology) -> list[str]:
-    """Return the nodes that can hold a virtual IP or accept writes. The page gives each of them a colour."""
-    node_lists = [service.nodes for service in topology.load_balancers.values() if service.virtual_ips]
-    node_lists += [service.nodes for service in topology.databases.values()]
-    return list(dict.fromkeys(name for names in node_lists for name in names))
 
 
 def placeholders_to_actions(text: str) -> Markup:

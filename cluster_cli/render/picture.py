@@ -1,16 +1,22 @@
 """Build the content of a cluster's diagram, and list the addresses to which clients connect."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from cluster_cli.contract.frontends import port_field
+from cluster_cli.contract.frontends import port_field, scheme
 from cluster_cli.contract.host import Host
-from cluster_cli.render.drawing.views import CLIENTS, EdgeView, NodeView, Picture, Tier, VipView
+from cluster_cli.contract.picture import (
+    CLIENTS,
+    Group,
+    Layer,
+    Link,
+)
+from cluster_cli.render.cluster import cluster_of
+from cluster_cli.render.drawing.views import NodeView, Picture
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.topology.fields import url_host
-from cluster_cli.topology.frontends import Frontend
-from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.problems import FieldPath
 
 
 @dataclass(frozen=True)
@@ -30,47 +36,36 @@ class Endpoint:
 
 
 DEFAULT_PORTS = (("http", 80), ("https", 443))
+# The words of `nodes[].roles` in the JSON of a report. The picture does not use them.
 ROLE_NAMES = {"haproxy": "haproxy", "nginx": "nginx", "keepalived": "keepalived", "web": "web", "ntp": "time"}
 
 
 def build_picture(topology: Topology, inventory: Inventory) -> Picture:
-    """Return the diagram's tiers (groups of nodes) and connections.
-
-    The tiers are in the order in which a request passes through them.
-    """
-    return Picture(
-        cluster=topology.name,
-        virtual_ips=tuple(
-            VipView(str(vip.address), vip.prefer or "")
-            for balancer in topology.load_balancers.values()
-            for vip in balancer.virtual_ips
-        ),
-        tiers=tuple(tiers(topology, inventory)),
-        edges=tuple(edge for balancer in topology.load_balancers.values() for edge in edges(balancer)),
-    )
+    """Return the groups and links that the services declare. Nodes in no group form the group "Nodes"."""
+    declared = [item for service in cluster_of(topology).services for item in service.picture(topology)]
+    groups = sorted((item for item in declared if isinstance(item, Group)), key=lambda group: group.layer)
+    links = [*(item for item in declared if isinstance(item, Link)), *links_from_users(groups)]
+    names = dict.fromkeys(node for group in groups for node in group.nodes)
+    if remaining := tuple(name for name in topology.nodes if name not in names):
+        groups.append(Group(("nodes",), "Nodes", Layer.SUPPORT, remaining))
+    if any(link.source == CLIENTS for link in links):
+        groups.insert(0, Group(CLIENTS, "Clients", Layer.OUTSIDE))
+    nodes = tuple(node_view(topology, inventory, name) for name in (*names, *remaining))
+    return Picture(topology.name, nodes, tuple(groups), merged(links))
 
 
-def tiers(topology: Topology, inventory: Inventory) -> Iterator[Tier]:
-    """Yield groups of nodes with titles. Nodes that are in no other group get the title "Nodes"."""
-    drawn: set[str] = set()
+def links_from_users(groups: Sequence[Group]) -> Iterator[Link]:
+    """Yield a link to each group from the applications that run on the nodes of its `used_by`."""
+    for user in (group for group in groups if group.layer == Layer.APPLICATIONS):
+        yield from (Link(user.path, group.path) for group in groups if {*user.nodes} & {*group.used_by})
 
-    def tier(title: str, names: tuple[str, ...]) -> Tier:
-        drawn.update(names)
-        return title, tuple(node_view(topology, inventory, name) for name in names)
 
-    for name, balancer in topology.load_balancers.items():
-        yield tier(f"Load balancer · {name}", balancer.nodes)
-    for name, web in topology.web.items():
-        yield tier(f"Web · {name}", web.nodes)
-    for name, database in topology.databases.items():
-        yield tier(f"Database · {name}", database.nodes)
-    if topology.time:
-        yield tier("Time", topology.time.servers)
-    if topology.monitoring:
-        yield tier("Monitoring", topology.monitoring.nodes)
-    remaining = tuple(name for name in topology.nodes if name not in drawn)
-    if remaining:
-        yield tier("Nodes", remaining)
+def merged(links: Iterable[Link]) -> tuple[Link, ...]:
+    """Return one link for each pair of groups, with all the labels of that pair."""
+    labels: dict[tuple[FieldPath, FieldPath], dict[str, None]] = {}
+    for link in links:
+        labels.setdefault((link.source, link.target), {})[link.label] = None
+    return tuple(Link(*ends, ", ".join(filter(None, texts))) for ends, texts in labels.items())
 
 
 def node_view(topology: Topology, inventory: Inventory, name: str) -> NodeView:
@@ -91,19 +86,6 @@ def client_address(host: Host) -> str:
     return host.addresses.get("service") or host.addresses.get("cluster", host.address)
 
 
-def edges(balancer: LoadBalancer) -> Iterator[EdgeView]:
-    """Yield the connections from clients to virtual IPs, load balancers and servers."""
-    ports = ", ".join(f"{scheme(frontend)} {frontend.bind}" for frontend in balancer.frontends.values())
-    for vip in balancer.virtual_ips:
-        yield EdgeView(CLIENTS, str(vip.address), ports)
-        yield from (EdgeView(str(vip.address), node) for node in balancer.nodes)
-    if not balancer.virtual_ips:
-        yield from (EdgeView(CLIENTS, node, ports) for node in balancer.nodes)
-    for backend in balancer.backends.values():
-        for node in balancer.nodes:
-            yield from (EdgeView(node, server, f"{backend.mode} {port}") for server, port in backend.node_ports)
-
-
 def endpoints(topology: Topology, inventory: Inventory) -> tuple[Endpoint, ...]:
     """Return the addresses of all frontends, and of web services that are not behind a load balancer."""
     return (*frontend_endpoints(topology, inventory), *web_endpoints(topology, inventory))
@@ -121,12 +103,6 @@ def frontend_endpoints(topology: Topology, inventory: Inventory) -> Iterator[End
                 url = f"{protocol}://{url_host(address)}{port}" + "/" * (frontend.mode == "http")
                 tls_only = port_field(name, key, frontend)[0] in ("databases", "caches")
                 yield Endpoint(f"{name}/{key}", url, balancer.nodes, tls_only=tls_only)
-
-
-def scheme(frontend: Frontend) -> str:
-    """Return the protocol of a frontend: http, https, tcp or tls."""
-    plain, over_tls = {"http": ("http", "https"), "tcp": ("tcp", "tls")}[frontend.mode]
-    return over_tls if frontend.tls else plain
 
 
 def web_endpoints(topology: Topology, inventory: Inventory) -> Iterator[Endpoint]:

@@ -6,6 +6,7 @@ from typing import Any
 from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.declarations import Certificate, Listener, RestartableUnit
 from cluster_cli.contract.members import Members
+from cluster_cli.contract.picture import Group, Layer, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.model import Topology
@@ -61,11 +62,19 @@ def members(topology: Topology) -> Iterator[Members]:
         yield Members("audit", "collectors", topology.audit.collectors, needed=0)
 
 
+def picture(topology: Topology) -> Iterator[Group]:
+    """Yield the collectors."""
+    if nodes := topology.audit.collectors if topology.audit else ():
+        lines = (unit_line("collectors", "rsyslog", nodes),)
+        yield Group(("audit",), "Audit", Layer.SUPPORT, nodes, lines=lines)
+
+
 AUDIT = Service(
     name="audit",
     title="Collect records of logins and commands",
     roles=("audit",),
     on_node=on_node,
+    picture=picture,
     listeners=listeners,
     certificates=lambda topology, _: [Certificate(CERTIFICATE, usage="both")] if topology.audit else [],
     members=members,

@@ -8,6 +8,7 @@ from cluster_cli.base.addresses import is_address
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.declarations import RestartableUnit, SystemAccount
 from cluster_cli.contract.document import Document, VirtualIpRow
+from cluster_cli.contract.picture import Group, Layer, Link, holder_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.contract.unknown import unknown_nodes, unknown_problem
@@ -190,11 +191,28 @@ def accounts(topology: Topology) -> Iterator[SystemAccount]:
         yield SystemAccount("keepalived_script", "load_balancers")
 
 
+def picture(topology: Topology) -> Iterator[Group | Link]:
+    """Yield the virtual IPs of each load balancer, with the node that holds each of them."""
+    for name, balancer in topology.load_balancers.items():
+        if addresses := tuple(str(vip.address) for vip in balancer.virtual_ips):
+            path = ("load_balancers", name, "virtual_ips")
+            duties = {str(vip.address): f"prefers {vip.prefer}" for vip in balancer.virtual_ips if vip.prefer}
+            lines = tuple(
+                holder_line(address, f'cluster_virtual_ip_held{{address="{address}"}}', balancer.nodes)
+                for address in addresses
+            )
+            yield Group(
+                path, f"Virtual IPs · {name}", Layer.ADDRESSES, addresses=addresses, duties=duties, lines=lines
+            )
+            yield Link(path, path[:2])
+
+
 KEEPALIVED = Service(
     name="keepalived",
     title="Set up virtual IPs",
     roles=("keepalived",),
     on_node=on_node,
+    picture=picture,
     restartable_units=restartable_units,
     stop_if_removed=(WATCH_UNIT,),
     status=(

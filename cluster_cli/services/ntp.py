@@ -11,6 +11,7 @@ from cluster_cli.contract.declarations import Listener, RestartableUnit, SecretD
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.limits import MAX_OFFSET_SECONDS
 from cluster_cli.contract.members import Members
+from cluster_cli.contract.picture import Group, Layer, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet
@@ -121,6 +122,13 @@ def problems(_: Topology, document: Document) -> Iterator[StatusProblem]:
             yield StatusProblem(f"{name}: the clock is {row['offset_seconds']:+.3f} s off", command)
 
 
+def picture(topology: Topology) -> Iterator[Group]:
+    """Yield the time servers."""
+    if nodes := topology.time.servers if topology.time else ():
+        lines = (unit_line("servers", "chrony", nodes),)
+        yield Group(("time",), "Time", Layer.SUPPORT, nodes, lines=lines)
+
+
 STATUS: Status[dict[str, ClockRow]] = Status(
     "time",
     lambda _, host: {"time": "chronyc -n -c tracking"} if "ntp" in host.groups else {},
@@ -132,6 +140,7 @@ NTP = Service(
     title="Synchronise the clocks",
     roles=("ntp",),
     on_node=on_node,
+    picture=picture,
     listeners=listeners,
     secrets=(
         SecretDeclaration(

@@ -11,9 +11,9 @@ from cluster_cli.commands.show import alerts
 from cluster_cli.commands.show.backups import status_lines
 from cluster_cli.commands.show.columns import Cell, Columns
 from cluster_cli.contract.document import Document, NodeRow
+from cluster_cli.contract.picture import Health
 from cluster_cli.contract.unknown import UNKNOWN, state_text
 from cluster_cli.operations.status.gather import applied_units, gather, pending_note
-from cluster_cli.render.drawing import Health
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services import SERVICES
 from cluster_cli.services.backup.status import STATUS as BACKUPS

@@ -1,7 +1,9 @@
 """Render the results of drills as a single HTML file, in the same style as the run reports."""
 
+import itertools
+import math
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from cluster_cli.base.counts import count
 from cluster_cli.operations.drills.result import FAILED, IMPOSSIBLE, PASSED, UNMEASURED
@@ -14,8 +16,7 @@ MILESTONE_LABELS = {
     "ended": "fault ended",
     "healthy": "healthy",
 }
-# The timeline covers LEAD_SECONDS before the fault begins, and at least MIN_TIMELINE_SECONDS after that moment.
-LEAD_SECONDS, MIN_TIMELINE_SECONDS = 1.0, 5.0
+MIN_TIMELINE_SECONDS, MAX_STEPS = 5, 6
 TONES = {PASSED: "ok", FAILED: "bad", IMPOSSIBLE: "warn", UNMEASURED: "warn"}
 VERDICT_PHRASES = {
     FAILED: "failed",
@@ -24,6 +25,18 @@ VERDICT_PHRASES = {
     IMPOSSIBLE: "could not be run",
 }
 Row = Mapping[str, Any]
+
+
+class Timeline(NamedTuple):
+    """The axis of a drill's timeline, and its milestones as (seconds, label). The fault begins at 0."""
+
+    step: int
+    ticks: range
+    marks: list[tuple[float, str]]
+
+    def percent(self, seconds: float) -> float:
+        """Return the position of a time on the axis."""
+        return round(100 * seconds / self.ticks[-1], 2)
 
 
 def to_html(document: Row) -> str:
@@ -38,10 +51,11 @@ def to_html(document: Row) -> str:
             tone=TONES[overall],
             verdict=overall,
             headline=headline(verdicts),
-            drills=[(row, timeline_seconds(row), list(timeline_marks(row))) for row in document["drills"]],
+            drills=[(row, timeline(row)) for row in document["drills"]],
             worst=max((client["outage"] for row in document["drills"] for client in row["clients"]), default=0),
             lost=sum(client["lost"] or 0 for row in document["drills"] for client in row["clients"]),
-            before=LEAD_SECONDS,
+            next_steps=next_steps,
+            has_failed=has_failed,
             tones=TONES,
         )
     )
@@ -61,13 +75,27 @@ def headline(verdicts: Sequence[str]) -> str:
     return "; ".join(parts) + "."
 
 
-def timeline_seconds(row: Row) -> float:
-    """Return the number of seconds that the timeline of a drill covers."""
+def timeline(row: Row) -> Timeline:
+    """Return the timeline of a drill. Its axis covers all outages and milestones, in round steps."""
+    marks = sorted((at, MILESTONE_LABELS[name]) for name, at in row["moments"].items() if at is not None)
     ends = [outage[1] for client in row["clients"] for outage in client["outages"]]
-    return float(max([MIN_TIMELINE_SECONDS, *ends, *(at or 0 for at in row["moments"].values())])) + LEAD_SECONDS
+    seconds = max([MIN_TIMELINE_SECONDS, *ends, *(at for at, _ in marks)])
+    steps = (digit * 10**power for power in itertools.count() for digit in (1, 2, 5))
+    step = next(step for step in steps if seconds <= step * MAX_STEPS)
+    return Timeline(step, range(0, math.ceil(seconds / step) * step + 1, step), marks)
 
 
-def timeline_marks(row: Row) -> Iterator[tuple[float, str]]:
-    """Yield the milestones of a drill in chronological order, as (seconds, label)."""
-    reached = [(at, MILESTONE_LABELS[name]) for name, at in row["moments"].items() if at is not None]
-    yield from sorted([(0.0, "fault"), *reached])
+def has_failed(row: Row, client: Row) -> bool:
+    """Return whether a client had a failed request, or is a reason why the drill failed. Others only waited."""
+    return bool(client["failed"]) or any(reason.startswith(f"{client['name']}:") for reason in row["reasons"])
+
+
+def next_steps(row: Row) -> Iterator[tuple[str, str]]:
+    """Yield each reason why a drill failed, with what to do next."""
+    if row["moments"].get("healthy") is None:
+        default = "the cluster may not be healthy again; run cluster status"
+    else:
+        default = f"read cluster logs from that time, fix the cause, then repeat cluster drill {row['drill']}"
+    for reason in row["reasons"]:
+        text, _, step = reason.partition("; next: ")
+        yield text, step or default

@@ -1,16 +1,7 @@
-"""Draw a cluster: clients, virtual addresses, tiers of nodes, and the connections between them."""
+"""Draw a cluster: its groups of nodes, and the links between them."""
 
 from cluster_cli.render.drawing.mermaid import mermaid
-from cluster_cli.render.drawing.svg import svg
-from cluster_cli.render.drawing.views import CLIENTS, EdgeView, Health, NodeView, Picture, VipView
+from cluster_cli.render.drawing.svg import PHONE_WIDTH, svg
+from cluster_cli.render.drawing.views import NodeView, Picture
 
-__all__ = [
-    "CLIENTS",
-    "EdgeView",
-    "Health",
-    "NodeView",
-    "Picture",
-    "VipView",
-    "mermaid",
-    "svg",
-]
+__all__ = ["PHONE_WIDTH", "NodeView", "Picture", "mermaid", "svg"]

@@ -1,191 +1,105 @@
-"""Compute the layout of the drawing.
-
-The main column has the clients, the virtual addresses and the tiers, from top to bottom. The remaining services
-are drawn at the side. All lengths are in SVG user units (CSS pixels at full size).
-"""
+"""Place the groups of a picture in rows. All lengths are in SVG user units (CSS pixels at full size)."""
 
 import math
-from collections.abc import Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import groupby
 
-from cluster_cli.render.drawing.views import CLIENTS, EdgeView, NodeView, Picture, Tier
+from cluster_cli.contract.picture import Group
+from cluster_cli.render.drawing.views import Card, Picture
 
-CARD_W, CARD_H, GAP = 148, 54, 14
-CARDS_PER_ROW = 5
-PAD, TITLE_H = 16, 18  # in a tier's box: the space around the node cards, and the height of a title above them
-TITLE_COLUMN_W = 124  # titles are left of the main column, because edges would cross titles inside the boxes
-LAYER_GAP = 68  # space between two layers, for the edges and their labels
-CLIENTS_W, VIP_W, PILL_H = 128, 190, 44
-MAX_SEPARATE_EDGES = 24  # if there are more edges between two layers, they are drawn as a single edge
+PAD, CARD_GAP, BOX_GAP = 10, 8, 20
+LINE_HEIGHT = 15
+NAME_CHARACTER, DETAIL_CHARACTER = 8.4, 6.6  # the average widths of a character, in a wide font
+ICON_WIDTH = 20
+MIN_CARD_WIDTH, MAX_COLUMNS = 112, 6
+ROW_PENALTY = 160  # a further row in a layer needs detours for links, so it must save this much height
 
 
 @dataclass(frozen=True)
 class Box:
-    """A rectangle."""
+    """A group with its size and position. Its cards have the same size, and fill `columns` columns."""
 
-    x: float
-    y: float
+    group: Group
+    cards: Sequence[Card]
+    columns: int
     w: float
     h: float
+    card_height: float
+    x: float = 0
+    y: float = 0
 
     @property
-    def center_x(self) -> float:
+    def center(self) -> float:
         """Return the horizontal centre."""
         return self.x + self.w / 2
 
     @property
-    def bottom(self) -> float:
-        """Return the y coordinate of the lower edge."""
-        return self.y + self.h
+    def card_width(self) -> float:
+        """Return the width of a card."""
+        return (self.w - 2 * PAD + CARD_GAP) // self.columns - CARD_GAP
 
-    def shifted(self, dx: float) -> "Box":
-        """Return the box moved to the right."""
-        return Box(self.x + dx, self.y, self.w, self.h)
-
-
-@dataclass(frozen=True)
-class Layer:
-    """A row of the drawing: rounded labels ("pills") for clients or virtual addresses, or a tier of node cards."""
-
-    title: str
-    box: Box
-    items: dict[str, Box]
-    nodes: dict[str, NodeView] = field(default_factory=dict)
-    rows: int = 1
-
-    def shifted(self, dx: float) -> "Layer":
-        """Return the layer moved to the right."""
-        items = {name: box.shifted(dx) for name, box in self.items.items()}
-        return Layer(self.title, self.box.shifted(dx), items, self.nodes, self.rows)
+    def placed_cards(self) -> Iterator[tuple[Card, float, float]]:
+        """Yield each card with the position of its upper left corner."""
+        for number, card in enumerate(self.cards):
+            row, column = divmod(number, self.columns)
+            y = self.y + heading_height(self.group) + row * (self.card_height + CARD_GAP)
+            yield card, self.x + PAD + column * (self.card_width + CARD_GAP), y
 
 
-@dataclass(frozen=True)
-class Bundle:
-    """The edges between two layers. If there are too many, `joined` is set, and one edge is drawn."""
-
-    source: Layer
-    target: Layer
-    edges: tuple[EdgeView, ...]
-    joined: bool
-
-    @property
-    def label(self) -> str:
-        """Return the distinct labels of the edges."""
-        return ", ".join(dict.fromkeys(edge.label for edge in self.edges if edge.label))
+Row = list[Box]
 
 
-@dataclass(frozen=True)
-class Layout:
-    """The drawing with the positions of all its parts.
-
-    Attributes:
-        layers: The main column, from top to bottom.
-        aside: The services to the right of the main column.
-    """
-
-    width: float
-    height: float
-    layers: tuple[Layer, ...]
-    aside: tuple[Layer, ...]
-    bundles: tuple[Bundle, ...]
+def arrange(picture: Picture, width: float) -> list[Row]:
+    """Return the rows of boxes, centred on x = 0. Each layer gets the number of columns that makes it lowest."""
+    rows: list[Row] = []
+    for _, layer in groupby(picture.groups, key=lambda group: group.layer):
+        groups = [(group, picture.cards(group)) for group in layer]
+        choices = (
+            wrap(picture, [measure(group, cards, columns, width) for group, cards in groups], width)
+            for columns in range(MAX_COLUMNS, 0, -1)
+        )
+        rows += min(choices, key=lambda choice: sum(ROW_PENALTY + max(box.h for box in row) for row in choice))
+    return [centred(row) for row in rows]
 
 
-def compute_layout(picture: Picture) -> Layout:
-    """Return the positions of everything in the picture."""
-    main, services = _split_tiers(picture)
-    column = _main_column(picture, main)
-    width = max((layer.box.w for layer in column), default=0.0)
-    column = [layer.shifted(TITLE_COLUMN_W + (width - layer.box.w) / 2) for layer in column]
-    aside = _side_column(services, x=TITLE_COLUMN_W + width + LAYER_GAP / 2 if column else 0.0)
-    everything = [*column, *aside]
-    return Layout(
-        width=max((layer.box.x + layer.box.w for layer in everything), default=CARD_W),
-        height=max((layer.box.bottom for layer in everything), default=CARD_H),
-        layers=tuple(column),
-        aside=tuple(aside),
-        bundles=_bundles(column, picture.edges),
-    )
+def heading_height(group: Group) -> float:
+    """Return the height of a box above its cards."""
+    return 30 + (LINE_HEIGHT if group.note else 0)
 
 
-def _split_tiers(picture: Picture) -> tuple[list[Tier], list[Tier]]:
-    """Return the tiers of the main column and the side tiers. The side tiers receive no client requests."""
-    connected = {end for edge in picture.edges for end in (edge.source, edge.target)}
-    main: list[Tier] = []
-    aside: list[Tier] = []
-    for tier in picture.tiers:
-        connected_nodes = {node.name for node in tier[1]} & connected
-        (main if connected_nodes or not picture.edges else aside).append(tier)
-        connected -= connected_nodes
-    return main, aside
+def measure(group: Group, cards: Sequence[Card], max_columns: int, width: float) -> Box:
+    """Return a group's box, which is at most `width` wide. Its rows of cards are as even as possible."""
+    texts = [len(card.name) * NAME_CHARACTER + ICON_WIDTH for card in cards]
+    texts += [len(detail) * DETAIL_CHARACTER for card in cards for detail in card.details]
+    step = max(MIN_CARD_WIDTH, math.ceil(max(texts, default=0)) + 2 * PAD) + CARD_GAP
+    fitting = max(1, min(max_columns, int((width - 2 * PAD + CARD_GAP) // step)))
+    rows = math.ceil(len(cards) / fitting)
+    columns = math.ceil(len(cards) / rows) if rows else 1
+    heading = max(len(group.title) * NAME_CHARACTER, len(group.note) * DETAIL_CHARACTER)
+    card_height = 30 + LINE_HEIGHT * max((len(card.details) for card in cards), default=0)
+    box_width = min(width, math.ceil(max(columns * step - CARD_GAP if cards else 0, heading)) + 2 * PAD)
+    box_height = heading_height(group) + rows * (card_height + CARD_GAP) + PAD - CARD_GAP
+    return Box(group, cards, columns, box_width, box_height, card_height)
 
 
-def _main_column(picture: Picture, tiers: list[Tier]) -> list[Layer]:
-    layers: list[Layer] = []
-    y = 0.0
-    if any(edge.source == CLIENTS for edge in picture.edges):
-        layers.append(_pill_layer([CLIENTS], CLIENTS_W, y))
-        y = layers[-1].box.bottom + LAYER_GAP
-    vips = [vip.address for vip in picture.virtual_ips]
-    for start in range(0, len(vips), CARDS_PER_ROW):
-        layers.append(_pill_layer(vips[start : start + CARDS_PER_ROW], VIP_W, y))
-        y = layers[-1].box.bottom + (LAYER_GAP if start + CARDS_PER_ROW >= len(vips) else GAP)
-    for title, nodes in tiers:
-        layers.append(_tier_layer(title, nodes, Box(0, y, 0, 0), _column_count(len(nodes))))
-        y = layers[-1].box.bottom + LAYER_GAP
-    return layers
+def wrap(picture: Picture, boxes: Sequence[Box], width: float) -> list[Row]:
+    """Return the boxes in rows that are at most `width` wide. A box is never beside a box that links to it."""
+    rows: list[Row] = [[]]
+    for box in boxes:
+        sources = {link.source for link in picture.links if link.target == box.group.path}
+        if row_width([*rows[-1], box]) > width or any(other.group.path in sources for other in rows[-1]):
+            rows.append([])
+        rows[-1].append(box)
+    return rows
 
 
-def _side_column(tiers: list[Tier], x: float) -> list[Layer]:
-    """Return the services at the side, stacked. If any service has many nodes, each gets two columns of cards."""
-    layers: list[Layer] = []
-    y = 0.0
-    columns = 2 if any(len(nodes) > CARDS_PER_ROW for _, nodes in tiers) else 1
-    for title, nodes in tiers:
-        layers.append(_tier_layer(title, nodes, Box(x, y, 0, TITLE_H), columns))
-        y = layers[-1].box.bottom + GAP
-    return layers
+def row_width(row: Row) -> float:
+    """Return the width of boxes side by side."""
+    return sum(box.w + BOX_GAP for box in row) - BOX_GAP
 
 
-def _pill_layer(names: Sequence[str], width: float, y: float) -> Layer:
-    items = {name: Box(i * (width + GAP), y, width, PILL_H) for i, name in enumerate(names)}
-    return Layer("", Box(0, y, len(names) * (width + GAP) - GAP, PILL_H), items)
-
-
-def _column_count(count: int) -> int:
-    """Return the number of cards per row, so that the rows are as even as CARDS_PER_ROW allows."""
-    return math.ceil(count / math.ceil(count / CARDS_PER_ROW)) if count else 1
-
-
-def _tier_layer(title: str, nodes: tuple[NodeView, ...], corner: Box, columns: int) -> Layer:
-    """Return a box of cards at the position of `corner`. The height of `corner` is reserved for a title."""
-    rows = max(math.ceil(len(nodes) / columns), 1)
-    x, y = corner.x + PAD, corner.bottom + PAD
-    items = {
-        node.name: Box(x + i % columns * (CARD_W + GAP), y + i // columns * (CARD_H + GAP), CARD_W, CARD_H)
-        for i, node in enumerate(nodes)
-    }
-    width = columns * (CARD_W + GAP) - GAP + 2 * PAD
-    height = rows * (CARD_H + GAP) - GAP + 2 * PAD + corner.h
-    return Layer(title, Box(corner.x, corner.y, width, height), items, {n.name: n for n in nodes}, rows)
-
-
-def _bundles(layers: list[Layer], edges: tuple[EdgeView, ...]) -> tuple[Bundle, ...]:
-    """Return the edges, grouped by the two layers that they connect. Omit edges with an end in no layer."""
-    layer_index = {name: i for i, layer in reversed(list(enumerate(layers))) for name in layer.items}
-    groups: dict[tuple[int, int], list[EdgeView]] = {}
-    for edge in edges:
-        if (
-            edge.source in layer_index
-            and edge.target in layer_index
-            and layer_index[edge.source] != layer_index[edge.target]
-        ):
-            groups.setdefault((layer_index[edge.source], layer_index[edge.target]), []).append(edge)
-    return tuple(
-        Bundle(layers[a], layers[b], tuple(group), _should_merge_edges(layers[a], layers[b], group))
-        for (a, b), group in groups.items()
-    )
-
-
-def _should_merge_edges(source: Layer, target: Layer, edges: list[EdgeView]) -> bool:
-    pairs = {(edge.source, edge.target) for edge in edges}
-    return len(pairs) > MAX_SEPARATE_EDGES or source.rows > 1 or target.rows > 1
+def centred(row: Row) -> Row:
+    """Return the boxes side by side around x = 0, all with the same height."""
+    left, height = -row_width(row) // 2, max(box.h for box in row)
+    return [replace(box, x=left + row_width(row[:i]) + BOX_GAP, h=height) for i, box in enumerate(row)]

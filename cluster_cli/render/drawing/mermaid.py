@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 
-from cluster_cli.render.drawing.views import CLIENTS, NodeView, Picture
+from cluster_cli.render.drawing.views import Picture
 
 
 def mermaid(picture: Picture) -> str:
@@ -12,29 +12,22 @@ def mermaid(picture: Picture) -> str:
 
 
 def _lines(picture: Picture) -> Iterator[str]:
-    if any(edge.source == CLIENTS for edge in picture.edges):
-        yield f"{_id(CLIENTS)}([Clients])"
-    for vip in picture.virtual_ips:
-        prefer = f"<br/>prefers {_escape(vip.prefer)}" if vip.prefer else ""
-        yield f'{_id(vip.address)}{{{{"{_escape(vip.address)}{prefer}"}}}}'
+    ids = {group.path: f"tier{number}" for number, group in enumerate(picture.groups)}
     drawn: set[str] = set()
-    for number, (title, nodes) in enumerate(picture.tiers):
-        yield from _subgraph(number, title, nodes, drawn)
-    for edge in picture.edges:
-        label = f'|"{_escape(edge.label)}"|' if edge.label else ""
-        yield f"{_id(edge.source)} -->{label} {_id(edge.target)}"
-
-
-def _subgraph(number: int, title: str, nodes: tuple[NodeView, ...], drawn: set[str]) -> Iterator[str]:
-    """Yield a subgraph. A node that was already drawn in an earlier subgraph gets a different ID here."""
-    yield f'subgraph tier{number}["{_escape(title)}"]'
-    for node in nodes:
-        site = f"<br/>site {_escape(node.site)}" if node.site else ""
-        node_id = f"{_id(node.name)}_{number}" if node.name in drawn else _id(node.name)
-        other_addresses = "".join(f"<br/>{_escape(other)}" for other in node.others)
-        yield f'  {node_id}["{_escape(node.name)}<br/>{_escape(node.address)}{other_addresses}{site}"]'
-    yield "end"
-    drawn |= {node.name for node in nodes}
+    for number, group in enumerate(picture.groups):
+        title = _escape(f"{group.title} ({group.note})" if group.note else group.title)
+        if not (cards := picture.cards(group)):
+            yield f'{ids[group.path]}(["{title}"])'
+            continue
+        yield f'subgraph {ids[group.path]}["{title}"]'
+        for card in cards:  # a node in several groups needs another ID in each of them
+            text = "<br/>".join(map(_escape, (card.name, *card.details, *card.others)))
+            yield f'  {_id(card.name)}{f"_{number}" if card.name in drawn else ""}["{text}"]'
+            drawn.add(card.name)
+        yield "end"
+    for link in picture.links:
+        label = f'|"{_escape(link.label)}"|' if link.label else ""
+        yield f"{ids[link.source]} -->{label} {ids[link.target]}"
 
 
 def _id(name: str) -> str:

@@ -1,20 +1,18 @@
-"""Define the data classes that describe a drawing. They do not depend on the topology model."""
+"""Define the content of a drawing."""
 
 from dataclasses import dataclass
-from typing import Literal
+from functools import cached_property
+from typing import NamedTuple
 
-CLIENTS = "clients"  # the source of edges that come from outside the cluster
-
-Health = Literal["ok", "warn", "bad", "unknown"]
+from cluster_cli.contract.picture import Group, Link
 
 
 @dataclass(frozen=True)
 class NodeView:
-    """A node in the drawing.
+    """A node in the drawing, and in the JSON of a run's report.
 
     Attributes:
-        roles: The node's services, the most important first.
-        site: The node's site; empty if the cluster has only one site.
+        site: The node's site; empty if it has none.
         others: The node's addresses on other networks, for example `service 10.0.2.11`.
     """
 
@@ -25,49 +23,33 @@ class NodeView:
     others: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True)
-class VipView:
-    """A virtual address. `prefer` is the node that normally holds it, or empty if no node is preferred."""
+class Card(NamedTuple):
+    """A node or an address in a group. `others` has the addresses for which the card itself has no room."""
 
-    address: str
-    prefer: str = ""
-
-
-@dataclass(frozen=True)
-class EdgeView:
-    """A connection between clients, virtual addresses and nodes, with a label such as `http 80`."""
-
-    source: str
-    target: str
-    label: str = ""
-
-
-Tier = tuple[str, tuple[NodeView, ...]]
+    name: str
+    details: tuple[str, ...]
+    others: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
 class Picture:
-    """The content of a drawing.
-
-    Tiers without connections, such as time servers and monitoring, are drawn at the side. If a node is in several
-    tiers, the node's edges are drawn only in the first tier that contains the node.
-
-    Attributes:
-        tiers: The title (for example `Web · shop`) and the nodes of each tier, in the order in which requests
-            pass through the tiers.
-    """
+    """The content of a drawing. The groups are sorted by layer, and two groups have at most one link."""
 
     cluster: str
-    virtual_ips: tuple[VipView, ...] = ()
-    tiers: tuple[Tier, ...] = ()
-    edges: tuple[EdgeView, ...] = ()
+    nodes: tuple[NodeView, ...] = ()
+    groups: tuple[Group, ...] = ()
+    links: tuple[Link, ...] = ()
 
-    @property
-    def nodes(self) -> tuple[NodeView, ...]:
-        """Return every node once, in the order of the tiers."""
-        return tuple({node.name: node for _, nodes in self.tiers for node in nodes}.values())
+    @cached_property
+    def nodes_by_name(self) -> dict[str, NodeView]:
+        """Return the nodes by name."""
+        return {node.name: node for node in self.nodes}
 
-    @property
-    def sites(self) -> tuple[str, ...]:
-        """Return the names of the sites, sorted."""
-        return tuple(sorted({node.site for node in self.nodes if node.site}))
+    def cards(self, group: Group) -> list[Card]:
+        """Return the cards of a group: first its nodes, then its addresses."""
+        cards = []
+        for name in (*group.nodes, *group.addresses):
+            node = self.nodes_by_name[name] if name in group.nodes else NodeView(name, "")
+            details = (node.address, group.duties.get(name), node.site and f"site {node.site}")
+            cards.append(Card(name, tuple(filter(None, details)), node.others))
+        return cards

@@ -7,7 +7,8 @@ from typing import Any
 
 from cluster_cli import __version__
 from cluster_cli.base.errors import EXIT_CODE_TEXTS
-from cluster_cli.render.drawing import Health, Picture, svg
+from cluster_cli.contract.picture import Health
+from cluster_cli.render.drawing import PHONE_WIDTH, Picture, svg
 from cluster_cli.render.picture import Endpoint
 from cluster_cli.runs.history.journal import Record, truncate_text
 from cluster_cli.runs.history.timing import timing_rows
@@ -36,6 +37,7 @@ def build(
     changes = _changes(records, [node.name for node in picture.nodes])
     failures = _failures(records)
     checks = verification_results(records)
+    health = _health(picture, checks, failures)
     return {
         "schema_version": SCHEMA_VERSION,
         "cluster": started.get("cluster", picture.cluster),
@@ -57,7 +59,8 @@ def build(
         "verify": checks,
         "versions": dict(tool_versions or versions()),
         "topology_sha256": topology_sha256,
-        "picture": svg(picture, _health(picture, checks, failures)),
+        "picture": svg(picture, health),
+        "narrow_picture": svg(picture, health, PHONE_WIDTH),
     }
 
 

@@ -105,8 +105,9 @@ def _problems(report: Mapping[str, Any]) -> list[dict[str, Any]]:
         labels = dict.fromkeys((failure["stage"], failure["role"], failure["status"]))
         problem = " · ".join(filter(None, labels)), failure["task"], failure["message"]
         nodes.setdefault(problem, []).append(failure["node"])
+    next_step = {"advice": "next: fix it, then repeat", "command": f"cluster {report['verb']}"}
     tasks = [
-        {"nodes": names, "where": where, "what": task, "message": message}
+        {"nodes": names, "where": where, "what": task, "message": message, **next_step}
         for (where, task, message), names in nodes.items()
     ]
     return [*tasks, *map(_failed_check, group_by_cause(list(_checks(report))))]
@@ -119,6 +120,8 @@ def _failed_check(finding: Finding) -> dict[str, Any]:
         "where": f"verify · {check.role}",
         "what": check.test,
         "message": "\n".join(filter(None, (check.message, describe_consequences(finding)))),
+        "advice": "next: run cluster up, then check again with",
+        "command": f"cluster verify --role {check.role}",
     }
 
 

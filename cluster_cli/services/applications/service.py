@@ -5,6 +5,7 @@ from typing import Any
 
 from cluster_cli.base.keys import password
 from cluster_cli.contract.declarations import SecretDeclaration
+from cluster_cli.contract.picture import Group, Layer, Link
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.applications.rules import RULES, restarted_units_are_the_users
 from cluster_cli.topology.model import Topology
@@ -49,11 +50,21 @@ def secret_names(topology: Topology) -> Iterator[str]:
     return (secret_name(name, key) for name, row in topology.applications.items() for key in row.secrets)
 
 
+def picture(topology: Topology) -> Iterator[Group | Link]:
+    """Yield each application, with links to the services that it uses."""
+    for name, application in topology.applications.items():
+        path = ("applications", name)
+        yield Group(path, f"Application · {name}", Layer.APPLICATIONS, application.nodes)
+        for section in ("databases", "caches", "shares"):
+            yield from (Link(path, (section, used)) for used in getattr(application, section))
+
+
 APPLICATIONS = Service(
     name=NAME,
     title="Write the settings of applications",
     roles=(NAME,),
     on_node=on_node,
+    picture=picture,
     rules=RULES,
     cluster_rules=(restarted_units_are_the_users,),
     secrets=(

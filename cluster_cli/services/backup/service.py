@@ -11,6 +11,7 @@ from cluster_cli.services.backup.alerts import alerts
 from cluster_cli.services.backup.certificates import certificates
 from cluster_cli.services.backup.drills import drills
 from cluster_cli.services.backup.listeners import listeners
+from cluster_cli.services.backup.picture import picture
 from cluster_cli.services.backup.status import STATUS
 from cluster_cli.services.backup.variables import backup_files_vars, backup_source_vars, backup_vars
 from cluster_cli.topology.model import Topology
@@ -51,6 +52,7 @@ BACKUP = Service(
     title="Set up backups",
     roles=("backup_source", "backup_files", "backup"),
     on_node=on_node,
+    picture=picture,
     rules=(*rules.RULES, *store_rules.RULES, own_files.check_backup_nodes_not_listed),
     listeners=listeners,
     certificates=certificates,

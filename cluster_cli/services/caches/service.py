@@ -11,6 +11,7 @@ from cluster_cli.services.caches.drills import drills
 from cluster_cli.services.caches.frontends import frontends
 from cluster_cli.services.caches.listeners import redis_listeners
 from cluster_cli.services.caches.members import members
+from cluster_cli.services.caches.picture import picture
 from cluster_cli.services.caches.precheck import PRECHECK
 from cluster_cli.services.caches.rules import RULES
 from cluster_cli.services.caches.secrets import SECRETS
@@ -101,6 +102,7 @@ CACHES = Service(
     title="Run caches",
     roles=("redis", "memcached"),
     on_node=on_node,
+    picture=picture,
     rules=(*RULES, check_sites_can_work_alone, check_cache_backups, *memcached.RULES),
     frontends=frontends,
     listeners=listeners,

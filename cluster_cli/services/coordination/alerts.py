@@ -18,7 +18,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     for_seconds = urgent_seconds(monitoring)
     yield Alert(
         "CoordinationNoLeader",
-        " or ".join(engine.no_leader_expr for engine in engines),
+        " or ".join(f"{engine.majority_metric} == 0" for engine in engines),
         "critical",
         "the coordination service on <instance> cannot reach a majority of its nodes, so it accepts no writes",
         for_seconds,

@@ -23,7 +23,8 @@ class Engine:
         peer_ports: The ports for the other members.
         data_folder: The directory that a restore replaces.
         exclusive_setting: The name of the topology setting that applies only to this engine.
-        no_leader_expr: A PromQL expression that matches members that cannot reach a majority.
+        majority_metric: The metric that is 1 on members that reach a majority, and 0 on the others.
+        leader_metric: The metric that is 1 on the leader, and 0 on the other members.
         used_percent_expr: A PromQL expression for the size of the data, in percent of its limit.
         packaged_unit: The unit that starts automatically when the packages are installed; empty if none does.
         combined_pem: Whether clients read the certificate and its key from one file.
@@ -41,7 +42,8 @@ class Engine:
     peer_ports: tuple[int, ...]
     data_folder: str
     exclusive_setting: str
-    no_leader_expr: str
+    majority_metric: str
+    leader_metric: str
     used_percent_expr: str
     packaged_unit: str = ""
     combined_pem: bool = False
@@ -61,7 +63,8 @@ ENGINES = {
         peer_ports=(2380,),
         data_folder="/var/lib/cluster-etcd/data",
         exclusive_setting="quota",
-        no_leader_expr="etcd_server_has_leader == 0",
+        majority_metric="etcd_server_has_leader",
+        leader_metric="etcd_server_is_leader",
         used_percent_expr="100 * etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes",
         packaged_unit="etcd.service",
         metrics_port=2381,
@@ -76,7 +79,8 @@ ENGINES = {
         leader_port=2888,
         data_folder="/var/lib/cluster-zookeeper/data",
         exclusive_setting="memory",
-        no_leader_expr="cluster_zookeeper_majority == 0",
+        majority_metric="cluster_zookeeper_majority",
+        leader_metric="cluster_zookeeper_leader",
         used_percent_expr="100 * cluster_zookeeper_memory_share",
         combined_pem=True,
         metrics_unit="cluster-zookeeper-metrics",

@@ -5,6 +5,7 @@ from itertools import product
 
 from cluster_cli.base.keys import password
 from cluster_cli.contract.declarations import Certificate, Listener, SecretDeclaration, SystemAccount, Target
+from cluster_cli.contract.picture import Group, Layer, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.coordination.alerts import alerts
 from cluster_cli.services.coordination.drills import drills
@@ -119,11 +120,32 @@ def accounts(topology: Topology) -> Iterator[SystemAccount]:
         yield SystemAccount("etcd", "coordination")
 
 
+def picture(topology: Topology) -> Iterator[Group]:
+    """Yield each service, with its leader and the members that reach a majority."""
+    for name, service in topology.coordination.items():
+        engine, nodes = ENGINES[service.engine], service.nodes
+        selector = f'{{instance=~"{"|".join(nodes)}"}}'
+        lines = (
+            holder_line("leader", engine.leader_metric + selector, nodes),
+            node_line("members", engine.majority_metric, nodes, "voting", "no majority"),
+        )
+        yield Group(
+            ("coordination", name),
+            f"Coordination · {name}",
+            Layer.DATA,
+            nodes,
+            service.engine,
+            used_by=service.clients,
+            lines=lines,
+        )
+
+
 COORDINATION = Service(
     name="coordination",
     title="Run coordination services",
     roles=tuple(ENGINES),
     on_node=on_node,
+    picture=picture,
     rules=(*RULES, check_coordination_backups, check_backup_nodes_run_no_server),
     listeners=listeners,
     certificates=certificates,

@@ -13,6 +13,7 @@ from cluster_cli.services.database.galera import galera_vars, garbd_vars
 from cluster_cli.services.database.group_replication import group_replication_vars
 from cluster_cli.services.database.listeners import listeners
 from cluster_cli.services.database.members import members
+from cluster_cli.services.database.picture import picture
 from cluster_cli.services.database.replication import replication_vars
 from cluster_cli.services.database.rules import RULES
 from cluster_cli.services.database.secrets import SECRETS
@@ -79,6 +80,7 @@ DATABASE = Service(
     title="Set up databases",
     roles=("spare", "galera", "garbd", "group_replication", "replication", "doorbell"),
     on_node=on_node,
+    picture=picture,
     rules=RULES,
     frontends=frontends,
     listeners=listeners,

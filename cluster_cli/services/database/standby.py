@@ -4,8 +4,17 @@ from collections.abc import Iterator
 from typing import Any
 
 from cluster_cli.contract.certificate_files import BACKUP, CA_FILE, folder
+from cluster_cli.contract.picture import (
+    Group,
+    Layer,
+    Line,
+    Link,
+    Reading,
+    node_line,
+)
 from cluster_cli.contract.secret_names import database_account
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.services.database.replication_node import format_delay
 from cluster_cli.services.database.server_options import TIME_ZONE_PACKAGE, server_options
 from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.backup import SOURCE_PORT
@@ -60,6 +69,24 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         yield Role("standby", variables, packages, units, tuple(METRICS_FILE.format(name) for name in names))
 
 
+def picture(topology: Topology) -> Iterator[Group | Link]:
+    """Yield the standbys of each database."""
+    for name, database in topology.databases.items():
+        if nodes := tuple(database.standby):
+            path, selector = ("databases", name, "standby"), f'{{database="{name}"}}'
+            delays = {
+                node: f"delayed by {format_delay(ms // SECOND)}" for node, ms in database.standby.items() if ms
+            }
+            lines = (
+                node_line("state", f"cluster_standby_follows{selector}", nodes, "follows", "cut off"),
+                Line(
+                    "lag", (Reading(f"cluster_standby_lag_seconds{selector}", "<instance> <duration>", "plain"),)
+                ),
+            )
+            yield Group(path, f"Standby · {name}", Layer.COPIES, nodes, duties=delays, lines=lines)
+            yield Link(path[:2], path)
+
+
 STANDBY = Service(
     name="standby",
     title="Set up standby copies of databases",
@@ -67,4 +94,5 @@ STANDBY = Service(
     on_node=on_node,
     needs=("database",),
     data_folders={"/var/lib/cluster-standby": "the copies of databases"},
+    picture=picture,
 )

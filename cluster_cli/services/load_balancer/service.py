@@ -11,6 +11,7 @@ from cluster_cli.services.load_balancer.certificates import certificates
 from cluster_cli.services.load_balancer.drills import drills
 from cluster_cli.services.load_balancer.listeners import listeners
 from cluster_cli.services.load_balancer.members import members
+from cluster_cli.services.load_balancer.picture import picture
 from cluster_cli.services.load_balancer.status import STATUS
 from cluster_cli.services.load_balancer.variables import balancer_vars, haproxy_metrics_vars
 from cluster_cli.topology.by_node import balancer_of
@@ -65,6 +66,7 @@ LOAD_BALANCER = Service(
     title="Set up load balancers",
     roles=("haproxy", "nginx"),
     on_node=on_node,
+    picture=picture,
     rules=(*rules.RULES, *backend_rules.RULES, *route_rules.RULES, *tls_rules.RULES),
     listeners=listeners,
     certificates=certificates,

@@ -6,6 +6,7 @@ from typing import Any
 from cluster_cli.base.keys import password
 from cluster_cli.contract.connection import Access
 from cluster_cli.contract.declarations import Listener, SecretDeclaration
+from cluster_cli.contract.picture import Group, Layer, unit_line
 from cluster_cli.contract.repositories import grafana_repository, repository_vars
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.monitoring.certificates import certificates
@@ -96,11 +97,19 @@ def needed_with_grafana(name: str) -> Callable[[Topology], list[str]]:
     return lambda topology: [name] if topology.monitoring and topology.monitoring.grafana else []
 
 
+def picture(topology: Topology) -> Iterator[Group]:
+    """Yield the nodes that serve Grafana."""
+    if nodes := topology.monitoring.grafana_nodes if topology.monitoring else ():
+        lines = (unit_line("servers", "grafana-server", nodes),)
+        yield Group(("monitoring", "grafana"), "Grafana", Layer.SUPPORT, nodes, lines=lines)
+
+
 GRAFANA = Service(
     name="grafana",
     title="Set up Grafana",
     roles=("grafana",),
     on_node=on_node,
+    picture=picture,
     listeners=listeners,
     certificates=lambda topology, node: certificates(topology, node) if serves_grafana(topology, node) else (),
     secrets=(

@@ -4,10 +4,11 @@ Each rule adds a series to `cluster:problem` for each current problem. `cluster:
 each node, and `cluster:state` that of the whole cluster. Their values are 0 (healthy), 1 (warning) and 2 (bad).
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
+from cluster_cli.contract.alerts import server_up_expr
 from cluster_cli.contract.limits import (
     DISK_FULL_PERCENT,
     MAX_LOG_LAG_SECONDS,
@@ -25,9 +26,7 @@ from cluster_cli.topology.model import Topology
 
 PROBLEM_METRIC, NODE_STATE_METRIC, CLUSTER_STATE_METRIC = "cluster:problem", "cluster:node:state", "cluster:state"
 DAY = 86400
-# Further states of the servers of a backend with `one_at_a_time`. Servers are "ready" until one of them is chosen.
-READY, IN_RESERVE, NOT_KNOWN = 0.75, 0.5, 0.25
-ONE_SERVER_STATES = {READY: "ready", IN_RESERVE: "in reserve", NOT_KNOWN: "not known"}
+UNIT_LOGS = "cluster logs -n <instance> -s <unit>"
 BACKUP_ALERTS = ("BackupOld", "BackupFailed", "FilesOld", "FilesFailed")
 SHARED_ALERTS = (
     "MetricsStale",
@@ -51,12 +50,14 @@ class ProblemRule:
         name: The value of the label `problem`.
         expr: A PromQL expression. Each series of its result is one problem.
         summary: A sentence about the problem, with the same placeholders for labels as in alerts.
+        command: The command that solves the problem or shows its cause. It can have placeholders, too.
         labels: Additional labels of the recorded series.
     """
 
     name: str
     expr: str
     summary: str
+    command: str = "cluster status"
     labels: dict[str, str] = field(default_factory=dict)
 
 
@@ -103,7 +104,8 @@ def all_problem_rules(cluster: Cluster) -> Iterator[ProblemRule]:
     if topology.logs and topology.logs.ship and topology.monitoring:
         max_lag = MAX_LOG_LAG_SECONDS + MAX_AGE_INTERVALS * topology.monitoring.interval // SECOND
         expr = f"time() - cluster_logs_shipped_until_timestamp_seconds > {max_lag}"
-        yield ProblemRule("LogsBehind", expr, "<instance> is <duration> behind in forwarding logs to <endpoint>")
+        summary = "<instance> is <duration> behind in forwarding logs to <endpoint>"
+        yield ProblemRule("LogsBehind", expr, summary, "cluster logs -n <instance> -s cluster-log-shipper")
     yield ProblemRule("alert", 'ALERTS{alertstate="firing",severity="critical"}', "alert <alertname>")
 
 
@@ -112,25 +114,33 @@ def node_rules() -> Iterator[ProblemRule]:
     used_percent = f"""ceil(100 * {used_fraction('{mountpoint="/"}')})"""
     remaining = "cluster_certificate_not_after_seconds - time()"
     lifetime = "cluster_certificate_not_after_seconds - cluster_certificate_not_before_seconds"
-    yield ProblemRule("NodeDown", "max by (instance) (up) == 0", "<instance> does not answer")
-    yield ProblemRule("UnitInactive", "cluster_unit_active == 0", "<instance>: <unit> is not running")
+    yield ProblemRule(
+        "NodeDown", "max by (instance) (up) == 0", "<instance> does not answer", "cluster ssh <instance>"
+    )
+    yield ProblemRule("UnitInactive", "cluster_unit_active == 0", "<instance>: <unit> is not running", UNIT_LOGS)
     yield ProblemRule(
         "UnitFailed",
         "cluster_unit_failed unless on (instance, unit) cluster_unit_active",
         "<instance>: unit <unit> failed",
+        UNIT_LOGS,
     )
     yield ProblemRule(
-        "DiskFull", f"{used_percent} >= {DISK_FULL_PERCENT}", "<instance>: the disk is <value> % full"
+        "DiskFull",
+        f"{used_percent} >= {DISK_FULL_PERCENT}",
+        "<instance>: the disk is <value> % full",
+        "cluster exec -n <instance> 'df -h'",
     )
     yield ProblemRule(
         "ClockOff",
         f"cluster_clock_synchronised == 0 or abs(cluster_clock_offset_seconds) > {MAX_OFFSET_SECONDS:g}",
         "<instance>: the clock is not synchronised, or its offset is too large",
+        "cluster exec -n <instance> 'chronyc sources'",
     )
     yield ProblemRule(
         "CertificateEnds",
         f"{remaining} < {WARN_DAYS * DAY} and {remaining} < ({lifetime}) / {WARN_LIFETIME_DIVISOR}",
         "<instance>: certificate <certificate> expires in <duration>",
+        "cluster certs renew <certificate> --node <instance>",
     )
 
 
@@ -144,11 +154,11 @@ def backend_rules(name: str, balancer: LoadBalancer) -> Iterator[ProblemRule]:
     if balanced:
         expr = f"{server_up_expr(balancer, balanced)} == 0"
         summary = "<balancer>: server <server> of backend <proxy> is down"
-        yield ProblemRule(f"ServerDown:{name}", expr, summary, {"balancer": name})
+        yield ProblemRule(f"ServerDown:{name}", expr, summary, labels={"balancer": name})
     if one_at_a_time:
         expr = f"max by (proxy) ({server_up_expr(balancer, one_at_a_time)}) == 0"
         summary = "<balancer>: no server of backend <proxy> is up"
-        yield ProblemRule(f"BackendEmpty:{name}", expr, summary, {"balancer": name})
+        yield ProblemRule(f"BackendEmpty:{name}", expr, summary, labels={"balancer": name})
 
 
 def down_server_exprs(topology: Topology) -> Iterator[str]:
@@ -162,45 +172,6 @@ def down_server_exprs(topology: Topology) -> Iterator[str]:
         if one_at_a_time := [key for key, backend in balancer.backends.items() if backend.one_at_a_time]:
             state = server_up_expr(balancer, one_at_a_time)
             yield f"({state} == 0 unless on (proxy) {state} == 1)"
-
-
-def server_state_expr(balancer: LoadBalancer, backend: str) -> str:
-    """Return PromQL for the state of each server of a backend: 1 (up), 0 (down), or a key of ONE_SERVER_STATES.
-
-    A backend with `one_at_a_time` uses one server. Its other servers are in reserve if they pass the check, or if
-    they and their nodes are running.
-    """
-    state = server_up_expr(balancer, [backend])
-    if not balancer.backends[backend].one_at_a_time:
-        return state
-    stopped = 'cluster_unit_active{unit=~"mariadb|mysql"} == 0'
-    running, silent = (
-        f'label_replace({nodes}, "server", "$1", "instance", "(.*)")'
-        for nodes in (
-            f"(max by (instance) (up) == 1 unless on (instance) {stopped})",
-            "max by (instance) (up) == 0",
-        )
-    )
-    chosen = f"({state} == 1 and on (proxy, server) cluster_backend_chosen_server)"
-    by_state = {
-        1: f"{chosen} or ({state} == 1 and on (proxy) sum by (proxy) ({state}) == 1)",
-        READY: f"{state} == 1 unless on (proxy) {chosen}",
-        IN_RESERVE: f"{state} == 1 or ({state} == 0 and on (server) {running} and on (proxy) {state} == 1)",
-        NOT_KNOWN: f"{state} == 0 and on (server) {silent} and on (proxy) {state} == 1",
-    }
-    return " or ".join([*(f"0 * ({expr}) + {value}" for value, expr in by_state.items()), state])
-
-
-def server_up_expr(balancer: LoadBalancer, backends: Sequence[str]) -> str:
-    """Return PromQL that is 1 if all load balancer nodes consider a server up, and otherwise 0.
-
-    base/haproxy.py describes the states of haproxy's servers.
-    """
-    selector = f'instance=~"{"|".join(balancer.nodes)}",proxy=~"{"|".join(backends)}"'
-    if balancer.engine == "nginx":
-        return f"min by (proxy, server) (cluster_backend_server_up{{{selector}}})"
-    state = f'max by (instance, proxy, server) (haproxy_server_status{{{selector},state=~"UP|DRAIN"}})'
-    return f"min by (proxy, server) ({state})"
 
 
 def database_rules(name: str, database: Database) -> Iterator[ProblemRule]:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from cluster_cli.contract.declarations import SystemAccount, Target
 from cluster_cli.contract.members import Members
+from cluster_cli.contract.picture import Group, Layer, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.status import QueryResults, Status
 from cluster_cli.services.monitoring import last_runs
@@ -74,6 +75,13 @@ def describe_alerts(answers: QueryResults) -> list[AlertRow]:
     return firing_alerts({host.name: outcomes[host.name] for host in answers.hosts_with_role("alertmanager")})
 
 
+def picture(topology: Topology) -> Iterator[Group]:
+    """Yield the monitoring nodes."""
+    if nodes := topology.monitoring.nodes if topology.monitoring else ():
+        lines = (unit_line("metrics", "prometheus", nodes), unit_line("alerts", "prometheus-alertmanager", nodes))
+        yield Group(("monitoring",), "Monitoring", Layer.SUPPORT, nodes, lines=lines)
+
+
 ALERTS: Status[list[AlertRow]] = Status(
     "alerts",
     lambda _, host: {"alerts": alerts_command(host)} if "alertmanager" in host.groups else {},
@@ -90,6 +98,7 @@ MONITORING = Service(
     title="Set up monitoring",
     roles=("node_exporter", "mysqld_exporter", "blackbox_exporter", "alertmanager", "prometheus"),
     on_node=on_node,
+    picture=picture,
     on_node_last=on_node_last,
     rules=RULES,
     cluster_rules=(job_names_are_free,),

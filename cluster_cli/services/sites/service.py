@@ -9,6 +9,7 @@ from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.declarations import Certificate, Listener
+from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, unit_line
 from cluster_cli.contract.secret_names import database_account
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.site_reports import REPORT_DIRECTORY
@@ -93,11 +94,44 @@ def listeners(topology: Topology) -> Iterator[Listener]:
         yield Listener(node_pairs[0].path, node, SITE_PORT, "the state of sites", "python3", sources, address)
 
 
+def picture(topology: Topology) -> Iterator[Group | Link]:
+    """Yield a link between the sites of each pair, and a group with the pair's state and its witness."""
+    for pair in all_pairs(topology):
+        first, second = ((f"{pair.kind}s", site) for site in pair.sites)
+        prefix = "cluster_share_site" if pair.is_share else "cluster_site"
+        selector, witness = f'{{{pair.kind}="{pair.first}"}}', pair.settings.witness
+        writable = f"max by (group) ({prefix}_writable{selector})"
+        following = f"max({prefix}_following{selector})"
+        lines = (
+            Line("writes", (Reading(writable, "<group> active", cases={0: ("<group> read-only", "plain")}),)),
+            Line(
+                "replication",
+                (
+                    Reading(following, "running", cases={0: ("stopped", "bad")}),
+                    Reading(f"min({prefix}_delay_seconds{selector})", "<duration> behind", "plain"),
+                ),
+            ),
+            *([unit_line("witness", UNIT, [witness])] if witness else []),
+        )
+        duties = {witness: "witness"} if witness else {}
+        yield Group(
+            pair.path,
+            f"Sites · {pair.first}",
+            Layer.COPIES,
+            tuple(duties),
+            " and ".join(pair.sites),
+            duties=duties,
+            lines=lines,
+        )
+        yield Link(first, second, "second site")
+
+
 SITES = Service(
     name="sites",
     title="Connect the sites of databases and shares",
     roles=("sites",),
     on_node=on_node,
+    picture=picture,
     rules=RULES,
     listeners=listeners,
     certificates=lambda topology, node: (

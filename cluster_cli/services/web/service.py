@@ -3,9 +3,16 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.declarations import Listener, RestartableUnit
+from cluster_cli.contract.picture import (
+    CLIENTS,
+    Group,
+    Layer,
+    Link,
+    unit_line,
+)
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.web.drills import drills
-from cluster_cli.services.web.members import members
+from cluster_cli.services.web.members import members, nodes_without_balancer
 from cluster_cli.services.web.rules import RULES
 from cluster_cli.services.web.variables import web_vars
 from cluster_cli.topology import by_node
@@ -71,11 +78,21 @@ def listeners(topology: Topology) -> Iterator[Listener]:
                 )
 
 
+def picture(topology: Topology) -> Iterator[Group | Link]:
+    """Yield each group of web servers. Clients connect directly to those that no load balancer uses."""
+    for name, web in topology.web.items():
+        lines = (unit_line("servers", UNITS[web.engine], web.nodes),)
+        yield Group(("web", name), f"Web · {name}", Layer.APPLICATIONS, web.nodes, web.engine, lines=lines)
+        if nodes_without_balancer(topology, web):
+            yield Link(CLIENTS, ("web", name), f"http {web.port}")
+
+
 WEB = Service(
     name="web",
     title="Set up web servers",
     roles=("web",),
     on_node=on_node,
+    picture=picture,
     rules=RULES,
     listeners=listeners,
     members=members,

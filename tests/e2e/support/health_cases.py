@@ -9,15 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.render.cluster import cluster_of
-from cluster_cli.services.monitoring.health import (
-    CLUSTER_STATE_METRIC,
-    IN_RESERVE,
-    NODE_STATE_METRIC,
-    NOT_KNOWN,
-    READY,
-    rule_groups,
-    server_state_expr,
-)
+from cluster_cli.services.load_balancer.picture import IN_RESERVE, NOT_KNOWN, READY, server_state_expr
+from cluster_cli.services.monitoring.health import CLUSTER_STATE_METRIC, NODE_STATE_METRIC, rule_groups
 from cluster_cli.topology.model import Topology
 
 from .alert_cases import DISK, HELD, SHIPPED, UP, WRITES, constant

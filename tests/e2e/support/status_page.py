@@ -49,20 +49,30 @@ class PageContent(HTMLParser):
             self.alerts.add(attributes["data-alert"])
         elif "data-run" in attributes:
             self.runs.append((attributes["data-run"], attributes["data-result"]))
-        for attribute, rows in (("virtual-ip", self.holders), ("backend", self.backends), ("writes", self.writes)):
-            if f"data-{attribute}" in attributes:
-                self._row = rows.setdefault(attributes[f"data-{attribute}"], [])
-        if tag in ("tr", "section") and not any(attribute.startswith("data-") for attribute in attributes):
+        if "data-line" in attributes:
+            self._row = self.row_for(attributes["data-line"].split("/"))
+        elif tag in ("dt", "section"):
             self._row = []
-        if tag == "li":
+        if "data-problem" in attributes:
             self._within = "problem"
         elif tag == "span" and "pill" in attributes.get("class", ""):
             self._within = "pill"
 
+    def row_for(self, path: list[str]) -> list[str]:
+        """Return the list that collects the texts of a line of the page."""
+        match path:
+            case ["load_balancers", _, "virtual_ips", address]:
+                return self.holders.setdefault(address, [])
+            case ["load_balancers", balancer, backend]:
+                return self.backends.setdefault(f"{balancer}/{backend}", [])
+            case ["databases", name, "writes"]:
+                return self.writes.setdefault(name, [])
+        return []
+
     def handle_data(self, data: str) -> None:
         if self._within == "problem":
             self.problems.append(data)
-        elif self._within == "pill" and data not in ("nobody", "not known"):
+        elif self._within == "pill" and data not in ("nobody", "not known", "not chosen yet"):
             self._row.append(data)
 
     def handle_endtag(self, tag: str) -> None:  # noqa: ARG002

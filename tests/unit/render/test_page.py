@@ -46,14 +46,11 @@ def test_the_page_loads_no_external_files() -> None:
 
 def test_the_page_shows_all_parts_of_the_cluster() -> None:
     assert set(re.findall(r'data-node="([^"]+)"', PAGE)) == set(TOPOLOGY.nodes)
-    assert re.findall(r'data-virtual-ip="([^"]+)"', PAGE) == ["192.0.2.100"]
-    assert re.findall(r'data-backend="([^"]+)"', PAGE) == [
-        "edge/shop",
-        "edge/main-write",
-        "edge/main-read",
-        "inner/api",
-    ]
-    assert re.findall(r'data-writes="([^"]+)"', PAGE) == list(TOPOLOGY.databases)
+    assert set(re.findall(r'data-line="([^"]+)"', PAGE)) >= {
+        "load_balancers/edge/virtual_ips/192.0.2.100",
+        *(f"load_balancers/{name}" for name in ("edge/shop", "edge/main-write", "edge/main-read", "inner/api")),
+        *(f"databases/{name}/writes" for name in TOPOLOGY.databases),
+    }
     rules = {rule["alert"] for rule in alerting_rules(cluster_of(TOPOLOGY))}
     assert set(re.findall(r'data-alert="([^"]+)"', PAGE)) == rules
     for problem in all_problem_rules(cluster_of(TOPOLOGY)):
@@ -61,13 +58,13 @@ def test_the_page_shows_all_parts_of_the_cluster() -> None:
 
 
 def test_the_page_shows_all_backups_with_their_kinds() -> None:
-    rows = dict(re.findall(r'data-backup="([^"]+)">(.*?)</tr>', PAGE))
+    rows = dict(re.findall(r'data-line="backup/([^"]+)">(.*?)</dd>', PAGE))
     assert set(rows) == {
-        f"{name}/{node}" for name in kinds_by_backup(TOPOLOGY) for node in backup_nodes_of(TOPOLOGY, name)
+        f"{name} on {node}" for name in kinds_by_backup(TOPOLOGY) for node in backup_nodes_of(TOPOLOGY, name)
     }
     for key, row in rows.items():
         for kind in ("copies", "binlogs", "proof", "files", "own"):
-            assert (f'kind="{kind}"' in row) == (kind in kinds_by_backup(TOPOLOGY)[key.split("/")[0]])
+            assert (f'kind="{kind}"' in row) == (kind in kinds_by_backup(TOPOLOGY)[key.split()[0]])
 
 
 def test_every_result_of_a_run_has_a_colour() -> None:
@@ -79,8 +76,12 @@ def test_every_result_of_a_run_has_a_colour() -> None:
 def test_the_page_of_a_small_cluster_has_no_empty_parts() -> None:
     topology = parse(SMALL + "monitoring: {nodes: [a]}\n")
     page = render(topology, ACCESS).host("a").vars["prometheus_page"]
-    assert not re.findall('id="(?:virtual-ips|backends|database-|backups)', page)
+    assert set(re.findall('data-line="([^/]+)', page)) == {"monitoring"}
     assert "haproxy_" not in page
+
+
+def test_each_problem_has_a_next_step() -> None:
+    assert "next: <code>cluster logs -n [[ .Labels.instance ]] -s [[ .Labels.unit ]]</code>" in PAGE
 
 
 def test_labels_in_a_summary_become_template_actions() -> None:

@@ -41,7 +41,21 @@ def test_the_page_shows_the_timeline_and_the_reasons() -> None:
     assert "2 writes lost" in page
     assert "<b>1.5 s</b> served again" in page
     assert "shop &lt;b&gt;" in page
-    assert 'class="gap" x="0.25" width="1.25"' in page
+    assert '<span style="left:100.0%">20 s</span>' in page
+    assert 'class="gap" style="left:1.25%;right:92.5%"' in page
+
+
+def test_a_client_that_only_waited_has_no_red_mark_unless_it_failed_the_drill() -> None:
+    waited = replace(GOOD, clients=[replace(CLIENT, failed=0)])
+    assert 'class="gap" style' not in to_html(document(waited))
+    assert 'class="gap" style' in to_html(document(replace(waited, reasons=[f"{CLIENT.name}: too slow"])))
+
+
+def test_each_reason_has_a_next_step() -> None:
+    page = to_html(document(replace(GOOD, reasons=["too slow", "db1 is silent; next: use --node"]), BAD))
+    assert "then repeat cluster drill web/shop/node-killed" in page
+    assert '<p>db1 is silent</p><p class="next">next: use --node</p>' in page
+    assert "may not be healthy again; run cluster status" in page
 
 
 def test_a_page_without_measured_drills_reports_no_success() -> None:

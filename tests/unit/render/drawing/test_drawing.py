@@ -1,153 +1,109 @@
-"""The SVG and Mermaid diagrams of a topology are complete, and no elements overlap."""
+"""The SVG and Mermaid diagrams are complete, and nothing in them overlaps."""
 
 import itertools
-import re
 import xml.etree.ElementTree as ET
+from pathlib import Path
 
 import pytest
 
-from cluster_cli.render.drawing import CLIENTS, EdgeView, Health, NodeView, Picture, VipView, mermaid, svg
-from cluster_cli.render.drawing.layout import CARDS_PER_ROW, Box, Layer, compute_layout
+from cluster_cli.contract.picture import Group, Layer, Link
+from cluster_cli.render.drawing import PHONE_WIDTH, NodeView, Picture, mermaid, svg
+from cluster_cli.render.drawing.layout import arrange
+from cluster_cli.render.drawing.routes import compute_layout
+from cluster_cli.render.drawing.svg import WIDTH
+from tests.unit.render.test_picture import EXAMPLES, picture_of
+
+Rectangle = tuple[float, float, float, float]  # left, top, right, bottom
 
 
-def picture(webs: int = 2, balancers: int = 2, vips: int = 2) -> Picture:
-    """Return a topology with clients, virtual IPs, load balancers, web servers, and a time server on lb1."""
-    lbs = tuple(NodeView(f"lb{i}", f"10.0.0.{i}", ("haproxy",), "ab"[i % 2]) for i in range(1, balancers + 1))
-    web = tuple(NodeView(f"web{i}", f"10.0.1.{i}", ("web",), "ab"[i % 2]) for i in range(1, webs + 1))
-    addresses = tuple(VipView(f"10.0.9.{i}", f"lb{i}") for i in range(1, vips + 1))
-    edges = [EdgeView(CLIENTS, vip.address, "http 80") for vip in addresses]
-    edges += [EdgeView(vip.address, lb.name) for vip in addresses for lb in lbs]
-    edges += [EdgeView(lb.name, node.name, "shop 8080") for lb in lbs for node in web]
-    time = (lbs[0], NodeView("mon1", "10.0.0.99"))
-    tiers = (("Load balancers · edge", lbs), ("Web · shop", web), ("Time", time))
-    return Picture("shop", addresses, tiers, tuple(edges))
+def picture(*names: str) -> Picture:
+    """Return a picture with a virtual IP, and web servers with these names."""
+    groups = (
+        Group(("vip",), "Virtual IPs", Layer.ADDRESSES, addresses=("10.0.9.1",), duties={"10.0.9.1": "prefers a"}),
+        Group(("web",), "Web", Layer.APPLICATIONS, names, "nginx"),
+        Group(("time",), "Time", Layer.SUPPORT, names[:1]),
+    )
+    nodes = tuple(NodeView(name, f"10.0.1.{number}", site="b") for number, name in enumerate(names, 1))
+    return Picture("shop", nodes, groups, (Link(("vip",), ("web",), "http 80"),))
 
 
-def overlaps(a: Box, b: Box) -> bool:
-    return a.x < b.x + b.w and b.x < a.x + a.w and a.y < b.bottom and b.y < a.bottom
+def overlaps(a: Rectangle, b: Rectangle) -> bool:
+    return a[0] < b[2] and b[0] < a[2] and a[1] < b[3] and b[1] < a[3]
 
 
-def is_inside(inner: Box, outer: Layer) -> bool:
-    box = outer.box
-    return box.x <= inner.x and inner.x + inner.w <= box.x + box.w and inner.bottom <= box.bottom
+def check_layout(content: Picture, width: float) -> None:
+    layout = compute_layout(arrange(content, width), content.links)
+    boxes = [(box.x, box.y, box.x + box.w, box.y + box.h) for box in layout.boxes]
+    assert not any(overlaps(a, b) for a, b in itertools.combinations(boxes, 2))
+    for box in layout.boxes:
+        assert box.w <= width
+        for _, x, y in box.placed_cards():
+            assert x + box.card_width < box.x + box.w
+            assert y + box.card_height < box.y + box.h
+    for route in layout.routes:
+        for (x1, y1), (x2, y2) in itertools.pairwise(route.points):
+            assert layout.left <= x1 <= layout.right
+            assert not any(overlaps((min(x1, x2), min(y1, y2), max(x1, x2), max(y1, y2)), box) for box in boxes)
 
 
-@pytest.mark.parametrize(("webs", "balancers", "vips"), [(1, 1, 1), (2, 2, 2), (5, 2, 1), (6, 3, 7), (34, 4, 2)])
-def test_nothing_overlaps_and_cards_stay_in_their_boxes(webs: int, balancers: int, vips: int) -> None:
-    layout = compute_layout(picture(webs, balancers, vips))
-    layers = [*layout.layers, *layout.aside]
-    assert not any(overlaps(a.box, b.box) for a, b in itertools.combinations(layers, 2))
-    for layer in layers:
-        assert all(is_inside(box, layer) for box in layer.items.values())
-        assert not any(overlaps(a, b) for a, b in itertools.combinations(layer.items.values(), 2))
-        assert layer.box.x + layer.box.w <= layout.width
-        assert layer.box.bottom <= layout.height
+@pytest.mark.parametrize("example", EXAMPLES, ids=lambda path: path.stem)
+def test_boxes_do_not_overlap_and_no_line_crosses_a_box(example: Path) -> None:
+    for width in (WIDTH, PHONE_WIDTH):
+        check_layout(picture_of(example), width)
 
 
-def test_clients_are_on_top_and_services_off_their_path_are_at_the_side() -> None:
-    layout = compute_layout(picture())
-    assert [next(iter(layer.items)) for layer in layout.layers] == [CLIENTS, "10.0.9.1", "lb1", "web1"]
-    assert [layer.title for layer in layout.aside] == ["Time"]
+def test_forty_nodes_fit_on_a_screen_and_in_the_width_of_a_phone() -> None:
+    large = picture(*(f"web{number}" for number in range(40)))
+    for width in (WIDTH, PHONE_WIDTH):
+        check_layout(large, width)
+    assert float(ET.fromstring(svg(large)).attrib["height"]) < 900
+    assert float(ET.fromstring(svg(large, width=PHONE_WIDTH)).attrib["width"]) < 330
 
 
-def test_wide_tiers_wrap_into_even_rows_and_their_edges_are_joined() -> None:
-    layout = compute_layout(picture(webs=CARDS_PER_ROW + 1))
-    web = layout.layers[-1]
-    assert web.rows == 2
-    assert [bundle.joined for bundle in layout.bundles] == [False, False, True]
+def test_links_can_lead_upwards_and_within_a_layer() -> None:
+    groups = tuple(Group((name,), name, Layer.DATA) for name in "abc")
+    links = tuple(Link((a,), (b,)) for a, b in ("ba", "ac", "ca"))
+    check_layout(Picture("x", (), groups, links), WIDTH)
 
 
-def test_edges_to_missing_nodes_are_omitted() -> None:
-    dangling = Picture("x", (), (("Web", (NodeView("web1", "10.0.0.1"),)),), (EdgeView("gone", "web1"),))
-    assert compute_layout(dangling).bundles == ()
-
-
-def test_a_picture_without_edges_is_one_column() -> None:
-    plain = Picture("x", tiers=(("Web", (NodeView("web1", "10.0.0.1"),)),))
-    assert [layer.title for layer in compute_layout(plain).layers] == ["Web"]
-    ET.fromstring(svg(plain))
+def test_svg_has_all_names_and_shows_health_as_text_and_shape() -> None:
+    drawing = svg(picture("web1", "web2"), {"web1": "bad", "10.0.9.1": "ok"})
+    for text in (">web2<", ">http 80<", "Topology of shop", "prefers-color-scheme"):
+        assert text in drawing
+    assert "web1, 10.0.1.1, site b, not healthy" in drawing
+    assert "10.0.9.1, prefers a, healthy" in drawing
+    assert drawing.count('class="cg-sign"') == 3  # web1 is in two groups
     ET.fromstring(svg(Picture("empty")))
 
 
-def test_svg_is_valid_and_has_all_names() -> None:
-    drawing = svg(picture())
-    ET.fromstring(drawing)
-    for name in ("lb1", "web2", "10.0.9.1", "prefers lb1", "site a", "shop 8080", "Topology of shop"):
-        assert name in drawing
-    assert "when needed" in drawing
-    assert "prefers-color-scheme" in drawing
-
-
-def test_svg_shows_health_as_text_and_shape() -> None:
-    health: dict[str, Health] = {"web1": "bad", "10.0.9.1": "ok", "lb1": "warn", "lb2": "unknown"}
-    drawing = svg(picture(), health)
-    assert "web1 10.0.1.1, site b, not healthy" in drawing
-    assert "virtual address 10.0.9.1, prefers lb1, healthy" in drawing
-    assert drawing.count('class="cg-sign"') == 5  # lb1 is among the time servers, too
-
-
 def test_svg_is_escaped_and_loads_no_external_files() -> None:
-    evil = Picture("<script>", tiers=(("<b>", (NodeView("<i>", "&", ("<u>",)),)),))
-    drawing = svg(evil)
+    drawing = svg(Picture("<script>", (NodeView("<i>", "&"),), (Group(("x",), "<b>", Layer.DATA, ("<i>",), "<"),)))
     ET.fromstring(drawing)
     assert "<script>" not in drawing
-    assert drawing.replace("http://www.w3.org/2000/svg", "").count("http") == 0
+    assert "http" not in drawing.replace("http://www.w3.org/2000/svg", "")
 
 
-def test_long_names_are_truncated_but_complete_in_the_tooltip() -> None:
-    long_name = "a-very-long-node-name-indeed"
-    drawing = svg(Picture("x", tiers=(("Web", (NodeView(long_name, "10.0.0.1"),)),)))
-    assert ">a-very-long-…<" in drawing
-    assert f"<title>{long_name} " in drawing
+def test_a_name_that_is_too_long_keeps_its_end_and_is_complete_in_the_tooltip() -> None:
+    name = "a-very-long-node-name-that-no-phone-can-show-17"
+    assert f">{name}<" in svg(picture(name))
+    drawing = svg(picture(name), width=PHONE_WIDTH)
+    assert ">a-very-long-n…e-can-show-17<" in drawing
+    assert f"<title>{name}, " in drawing
 
 
-def test_mermaid_text_has_all_nodes_and_edges() -> None:
-    assert mermaid(picture(webs=1, balancers=1, vips=1)) == (
+def test_mermaid_text_has_all_groups_and_one_line_for_each_link() -> None:
+    assert mermaid(picture("end", "a-b", "a.b")) == (
         "flowchart TB\n"
-        "  n_clients([Clients])\n"
-        '  n_10_2e_0_2e_9_2e_1{{"10.0.9.1<br/>prefers lb1"}}\n'
-        '  subgraph tier0["Load balancers · edge"]\n'
-        '    n_lb1["lb1<br/>10.0.0.1<br/>site b"]\n'
+        '  subgraph tier0["Virtual IPs"]\n'
+        '    n_10_2e_0_2e_9_2e_1["10.0.9.1<br/>prefers a"]\n'
         "  end\n"
-        '  subgraph tier1["Web · shop"]\n'
-        '    n_web1["web1<br/>10.0.1.1<br/>site b"]\n'
+        '  subgraph tier1["Web (nginx)"]\n'
+        '    n_end["end<br/>10.0.1.1<br/>site b"]\n'
+        '    n_a_2d_b["a-b<br/>10.0.1.2<br/>site b"]\n'
+        '    n_a_2e_b["a.b<br/>10.0.1.3<br/>site b"]\n'
         "  end\n"
         '  subgraph tier2["Time"]\n'
-        '    n_lb1_2["lb1<br/>10.0.0.1<br/>site b"]\n'
-        '    n_mon1["mon1<br/>10.0.0.99"]\n'
+        '    n_end_2["end<br/>10.0.1.1<br/>site b"]\n'
         "  end\n"
-        '  n_clients -->|"http 80"| n_10_2e_0_2e_9_2e_1\n'
-        "  n_10_2e_0_2e_9_2e_1 --> n_lb1\n"
-        '  n_lb1 -->|"shop 8080"| n_web1\n'
+        '  tier0 -->|"http 80"| tier1\n'
     )
-
-
-def test_mermaid_ids_never_collide() -> None:
-    nodes = (NodeView("a-b", "1"), NodeView("a.b", "2"), NodeView("end", "3"))
-    text = mermaid(Picture("x", tiers=(("T", nodes),)))
-    assert "n_a_2d_b[" in text
-    assert "n_a_2e_b[" in text
-    assert "n_end[" in text
-
-
-RECT = r'<rect class="{}" x="([\d.-]+)" y="([\d.-]+)" width="([\d.-]+)" height="([\d.-]+)"'
-
-
-def boxes(drawing: str, kind: str) -> list[Box]:
-    """Return the rectangles that have the CSS class `kind`."""
-    return [Box(*map(float, numbers)) for numbers in re.findall(RECT.format(kind), drawing)]
-
-
-def test_no_label_lies_over_a_node_or_another_label() -> None:
-    """No label overlaps anything, even on an edge that skips a tier, such as from load balancer to database."""
-    names = ("lb", "web", "db")
-    tiers = tuple((name, tuple(NodeView(f"{name}{i}", "192.0.2.1") for i in range(3))) for name in names)
-    pairs = (("lb", "web", "http 80"), ("lb", "db", "tcp 3306"), ("web", "db", "tcp 3307"))
-    edges = tuple(
-        EdgeView(f"{a}{i}", f"{b}{j}", label) for a, b, label in pairs for i in range(3) for j in range(3)
-    )
-    drawing = svg(Picture("shop", tiers=tiers, edges=edges))
-    labels = boxes(drawing, "cg-tag")
-    assert len(labels) == 3
-    assert not any(overlaps(a, b) for a, b in itertools.product(labels, boxes(drawing, "cg-face")))
-    assert not any(overlaps(a, b) for a, b in itertools.combinations(labels, 2))

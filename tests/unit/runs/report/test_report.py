@@ -4,11 +4,16 @@ import json
 from html.parser import HTMLParser
 from typing import Any
 
+from cluster_cli.contract.picture import Group, Layer
 from cluster_cli.render.drawing import NodeView, Picture
 from cluster_cli.render.picture import Endpoint
 from cluster_cli.runs.report import build, to_html, versions
 
-PICTURE = Picture("shop", tiers=(("Web", (NodeView("web1", "10.0.0.1"), NodeView("web2", "10.0.0.2"))),))
+PICTURE = Picture(
+    "shop",
+    (NodeView("web1", "10.0.0.1"), NodeView("web2", "10.0.0.2")),
+    (Group(("web",), "Web", Layer.APPLICATIONS, ("web1", "web2")),),
+)
 STARTED = {
     "t": 0,
     "type": "RunStarted",
@@ -150,6 +155,7 @@ def test_the_page_shows_failures_escaped() -> None:
     assert "&lt;nginx&gt; says no" in page
     assert "502\nnot 200" in page
     assert "✗ 1 of 1" in page
+    assert "then repeat <code>cluster up</code>" in page
 
 
 def test_the_page_groups_equal_failures_of_several_nodes() -> None:
