@@ -9,15 +9,17 @@ from typing import Any, TypeVar
 
 import yaml
 
-from cluster_cli.contract.members import Members
+from cluster_cli.contract.drills import DrillTarget
+from cluster_cli.contract.members import Document, Members
 from cluster_cli.operations.drills.catalogue import Drill, is_measured
+from cluster_cli.topology.model import Topology
 from tests.e2e.conftest import Stack, running_lab
 from tests.e2e.support.command import Done, cluster, wait_for
 from tests.figures import report
 
 from .data import DATA, Data
 from .examples import FOLDER, Example
-from .subject import Subject
+from .subject import Subject, node_losses
 
 TIMEOUT = 1800  # seconds for a command
 SETTLE_SECONDS = 300
@@ -36,7 +38,7 @@ class Lab:
     example: Example
     stack: Stack
     machines: Stack | None = None  # the containers that act as existing machines, if the example has such
-    drills: list[dict[str, Any]] = field(default_factory=list)  # the results so far
+    drills: list[dict[str, Any]] = field(default_factory=list)  # the results so far, with the status `before` each
     values: dict[str, str] = field(default_factory=dict)  # the last value of each group with data
     _results: dict[str, Any] = field(default_factory=dict)
 
@@ -89,19 +91,21 @@ class Lab:
         An earlier drill counts if it hit the same node while it measured the clients of this target.
         """
         self.settle()
-        target = drill.target
-        node = target.active_node(self.stack.status()) or target.nodes[0]
+        target, status = drill.target, self.stack.status()
         for row in self.drills:
             clients = [client["name"] for client in row["clients"]]
-            measured = is_measured(self.example.topology, target, clients)
-            if row["drill"] == drill.name or (row["nodes"] == [node] and measured):
+            is_same_node = row["nodes"] == [victim(target, row["before"])]
+            if row["drill"] == drill.name or (
+                is_same_node and is_measured(self.example.topology, target, clients)
+            ):
                 return row
-        self.drills.append(self._drill(drill, node))
+        self.drills.append(self._drill(drill, victim(target, status)) | {"before": status})
         self.assert_up_changes_nothing()
         return self.drills[-1]
 
     def _drill(self, drill: Drill, node: str) -> dict[str, Any]:
         options = ["--node", node, "--seconds", str(FAULT_SECONDS), *(["--force"] if drill.needs_force else [])]
+        options += ["--clients-on", client_node(self.example.topology, node)]
         done = cluster("drill", drill.name, *options, "-C", self.stack.folder, "-o", "json", timeout=TIMEOUT)
         print(f"cluster drill {drill.name} on {node}: exit {done.code} after {done.seconds:.0f} s", flush=True)
         assert "drills" in done.json, done
@@ -132,6 +136,18 @@ class Lab:
         sections = yaml.safe_load(path.read_text())
         path.write_text(yaml.safe_dump({key: sections[key] for key in MACHINE_SECTIONS if key in sections}))
         self.run("up", "--yes", "--no-verify")
+
+
+def victim(target: DrillTarget, status: Document) -> str:
+    """Return the node whose loss the clients of a target notice most."""
+    return target.active_node(status) or target.nodes[0]
+
+
+def client_node(topology: Topology, lost: str) -> str:
+    """Return a node that can run the clients of a drill. Firewalls keep this machine away from most services."""
+    clients = [client for drill in node_losses(topology) for client in drill.target.clients]
+    able = (node for node in topology.nodes if all(node in (item.driver_nodes or [node]) for item in clients))
+    return [node for node in able if node != lost][-1]
 
 
 @contextmanager

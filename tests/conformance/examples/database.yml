@@ -1,4 +1,4 @@
-# Galera on two nodes. The third is the arbiter, the load balancer and the backup node.
+# Galera on two nodes, behind a virtual IP. The third node is the arbiter and the backup node.
 # Services: database application_settings
 name: c-database
 provider: podman
@@ -9,13 +9,14 @@ nodes:
   n[1:3]: {}
 
 load_balancers:
-  edge: {nodes: [n3]}
+  edge: {nodes: [n2, n3], vrrp: {advert_interval: 500ms}, virtual_ips: [{address: 10.89.223.100, prefer: n3}]}
 
 databases:
   main:
     nodes: [n1, n2]
     arbiter: n3
     through: edge
+    ports: {write: 3316, read: 3317}
     schemas: [shop]
     accounts: {shop: {schemas: [shop]}}
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}

@@ -8,15 +8,11 @@ network: {subnet: 10.89.225.0/24}
 nodes:
   n[1:4]: {}
 
-load_balancers:
-  edge: {nodes: [n4]}
-
 databases:
   main:
     engine: mysql
     mode: group_replication
     nodes: [n1, n2, n3]
-    through: edge
     schemas: [shop]
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
 

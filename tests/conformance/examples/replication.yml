@@ -22,7 +22,6 @@ databases:
     nodes: [n1, n2]
     standby: {n3: 0s}
     spares: [n4]
-    through: edge
     schemas: [shop]
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
 

@@ -10,19 +10,12 @@ nodes:
   west[1:2]: {site: west}
   witness1: {site: north}
 
-load_balancers:
-  east: {nodes: [east2]}
-  west: {nodes: [west2]}
-
 databases:
   main:
     mode: replication
     nodes: [east1, east2]
-    through: east
-    ports: {write: 3316, read: 3317}
     schemas: [shop]
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
   main-west:
     second_site: {of: main, witness: witness1}
     nodes: [west1, west2]
-    through: west
