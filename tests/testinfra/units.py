@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import Literal
 
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils import systemd_bus
 from cluster_cli.nodes.collect import Program
 from cluster_cli.nodes.sessions import bundle_module
+from cluster_node.base import systemd_bus
 
 SOURCE = bundle_module(systemd_bus, (Path(__file__).parent / "units_on_node.py").read_text())
 

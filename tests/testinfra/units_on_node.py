@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils.systemd_bus import (
+from cluster_node.base.systemd_bus import (
     call_methods,
     is_enabled_call,
     properties,

@@ -28,7 +28,7 @@ from pathlib import Path
 from stat import S_ISDIR
 from typing import Any
 
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils.systemd_bus import properties
+from cluster_node.base.systemd_bus import properties
 
 FOLDER = Path("/var/lib/cluster")
 RECORD_FILE = FOLDER / "state.json"

@@ -7,7 +7,6 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.base.events import StageEnded, StageStarted
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils import systemd_bus
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
 from cluster_cli.render.inventory import Inventory
@@ -28,6 +27,7 @@ from cluster_cli.runs.node_state.selection import (
 from cluster_cli.runs.run import Run
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.model import Topology
+from cluster_node.base import systemd_bus
 
 SOURCE = sessions.bundle_module(systemd_bus, Path(program.__file__).read_text())
 WEB_ROOT = "/srv/www"  # the role `web` writes the web sites to this directory

@@ -7,11 +7,11 @@ import files
 import pytest
 import ssh_client
 
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils import systemd_bus
 from cluster_cli.nodes.collect import Program
 from cluster_cli.nodes.sessions import bundle_module
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.services.hardening.updates import limits
+from cluster_node.base import systemd_bus
 
 DAY = 86400
 SYSCTL_FILE = "/etc/sysctl.d/80-cluster-hardening.conf"
@@ -27,7 +27,7 @@ for folder in ("/etc/sysctl.d", "/run/sysctl.d", "/usr/lib/sysctl.d"):
 # While updates are running, the timer has no next start. The minute in which they started is then printed instead.
 READ_SYSTEMD = """
 import json, time
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils.systemd_bus import (
+from cluster_node.base.systemd_bus import (
     BUS, OBJECT, call_methods, properties, property_call
 )
 wanted = "Unit.ActiveState", "Unit.UnitFileState", "Timer.RandomizedDelayUSec", "Timer.Persistent"

@@ -2,15 +2,15 @@
 
 import json
 
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.galera_plan import (
-    NodeState,
-    describe_state,
-    plan_bootstrap,
-)
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.mode import Outage
 from cluster_cli.control.live import collect_outcomes
 from cluster_cli.control.plan import Plan, refusal_error
+from cluster_node.mariadb.galera_plan import (
+    NodeState,
+    describe_state,
+    plan_bootstrap,
+)
 
 STATE_COMMAND = "python3 -I /usr/local/lib/cluster/galera-look"  # cluster_node/galera/state.py
 TIMEOUT_SECONDS = 60.0  # long, because after a crash a server must read its log to find its last change

@@ -11,17 +11,17 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
-from ansible_collections.cluster.core.plugins.plugin_utils.galera_plan import (
+from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import ANSWER_SECONDS, NodeMessages
+from ansible_collections.cluster.core.plugins.plugin_utils.progress import report_progress, show_old_data
+
+from cluster_cli.operations.existing import data_directory
+from cluster_node.mariadb.galera_plan import (
     NodeState,
     Plan,
     find_conflict,
     plan_bootstrap,
     replaces_data,
 )
-from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import ANSWER_SECONDS, NodeMessages
-from ansible_collections.cluster.core.plugins.plugin_utils.progress import report_progress, show_old_data
-
-from cluster_cli.operations.existing import data_directory
 
 PROGRESS_SECONDS = 5
 REGROUP_SECONDS = 30  # how long to wait for a group to form again by itself after all nodes failed together

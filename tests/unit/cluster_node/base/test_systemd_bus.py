@@ -8,8 +8,8 @@ from threading import Thread
 
 import pytest
 
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils import systemd_bus
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils.systemd_bus import (
+from cluster_node.base import systemd_bus
+from cluster_node.base.systemd_bus import (
     HEADER,
     encode_string,
     is_enabled_call,

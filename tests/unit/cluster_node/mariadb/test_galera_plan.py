@@ -3,7 +3,7 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.galera_plan import (
+from cluster_node.mariadb.galera_plan import (
     NodeState,
     Plan,
     find_conflict,
