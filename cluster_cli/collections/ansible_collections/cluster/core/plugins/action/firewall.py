@@ -11,7 +11,7 @@ from ansible_collections.cluster.core.plugins.plugin_utils.guarded_change import
 NEW_CONNECTION = {"ansible_ssh_args": "-o ControlMaster=no -o ControlPath=none"}
 
 
-class ActionModule(GuardedChange):  # type: ignore[misc]
+class ActionModule(GuardedChange):
     """See the documentation of the Ansible module `firewall`."""
 
     MODULE = "firewall"

@@ -29,7 +29,7 @@ DEFAULT_HINT = "The login must work with a key alone. For the reason, see `journ
 Variables = dict[str, Any]
 
 
-class ActionModule(GuardedChange):  # type: ignore[misc]
+class ActionModule(GuardedChange):
     """See the documentation of the Ansible module `login_files`."""
 
     MODULE = "login_files"
@@ -66,8 +66,9 @@ class ActionModule(GuardedChange):  # type: ignore[misc]
         result: Variables = self._call(task_vars, step=step, **(defaults | arguments))
         return result
 
-    def _load_and_confirm(self, task_vars: Variables) -> Variables:
+    def _load_and_confirm(self, task_vars: Variables | None) -> Variables:
         """Write the files while the timer runs. Keep them if new connections work, and undo the change if not."""
+        task_vars = task_vars or {}
         messages = self._messages(task_vars)
         seconds = max(ROLLBACK_SECONDS, int(self._templar.template(task_vars.get("firewall_rollback", 0))))
         with new_connections.unshared_environment(messages.folder) as environment:

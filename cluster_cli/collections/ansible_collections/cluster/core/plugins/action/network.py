@@ -5,7 +5,7 @@ from __future__ import annotations
 from ansible_collections.cluster.core.plugins.plugin_utils.guarded_change import GuardedChange
 
 
-class ActionModule(GuardedChange):  # type: ignore[misc]
+class ActionModule(GuardedChange):
     """See the documentation of the Ansible module `network`."""
 
     MODULE = "network"

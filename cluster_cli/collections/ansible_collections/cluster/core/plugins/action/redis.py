@@ -6,7 +6,7 @@ import json
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.cluster.core.plugins.plugin_utils.first_primary import UnknownPrimaryError, choose_primary
+from ansible_collections.cluster.core.plugins.plugin_utils.cache_primary import UnknownPrimaryError, choose_primary
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import ANSWER_SECONDS, NodeMessages
 
 

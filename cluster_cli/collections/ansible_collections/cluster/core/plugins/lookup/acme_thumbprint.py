@@ -31,7 +31,7 @@ _raw: {description: 'The thumbprint, one entry.', type: list, elements: str}
 """
 
 
-class LookupModule(SecretsLookup):  # type: ignore[misc]
+class LookupModule(SecretsLookup):
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:  # noqa: ARG002

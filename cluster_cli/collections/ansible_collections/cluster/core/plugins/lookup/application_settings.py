@@ -34,7 +34,7 @@ _raw: {description: The settings or the files., type: raw}
 """
 
 
-class LookupModule(SecretsLookup):  # type: ignore[misc]
+class LookupModule(SecretsLookup):
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:

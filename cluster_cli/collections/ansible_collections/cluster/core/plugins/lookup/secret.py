@@ -41,7 +41,7 @@ _raw: {description: 'For each name, the value, or a list of values with C(valid)
 """
 
 
-class LookupModule(SecretsLookup):  # type: ignore[misc]
+class LookupModule(SecretsLookup):
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:

@@ -32,7 +32,7 @@ _raw: {description: The public keys in OpenSSH format., type: list, elements: st
 """
 
 
-class LookupModule(SecretsLookup):  # type: ignore[misc]
+class LookupModule(SecretsLookup):
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:

@@ -46,7 +46,7 @@ _raw: {description: The certificates in OpenSSH format., type: list, elements: s
 """
 
 
-class LookupModule(SecretsLookup):  # type: ignore[misc]
+class LookupModule(SecretsLookup):
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:

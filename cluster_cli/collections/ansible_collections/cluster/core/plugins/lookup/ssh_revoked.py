@@ -35,7 +35,7 @@ _raw: {description: 'The revocation list in base64, one element.', type: list, e
 """
 
 
-class LookupModule(SecretsLookup):  # type: ignore[misc]
+class LookupModule(SecretsLookup):
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:

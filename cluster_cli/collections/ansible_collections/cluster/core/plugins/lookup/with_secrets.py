@@ -34,7 +34,7 @@ _raw: {description: The settings with the values of the secrets., type: list, el
 """
 
 
-class LookupModule(SecretsLookup):  # type: ignore[misc]
+class LookupModule(SecretsLookup):
     """See the documentation above."""
 
     def find(self, terms: list[Any]) -> list[Any]:

@@ -2,6 +2,7 @@
 
 import json
 import os
+from typing import Any
 
 from ansible_collections.cluster.core.plugins.module_utils.ledger import FOLDER, write_json
 
@@ -9,7 +10,7 @@ ACCEPTED_FILE = os.path.join(FOLDER, "accepted.json")
 STOP_FOR_PORT = "makes_way"  # the key in accepted.json; it cannot be renamed, because older versions use it too
 
 
-def read():
+def read() -> dict[str, Any]:
     """Return the existing services that the user allowed to be replaced.
 
     Returns:
@@ -18,7 +19,7 @@ def read():
             with the configuration file of that new service.
         "stopped": The units that were already stopped for this reason.
     """
-    accepted = {"keys": [], STOP_FOR_PORT: [], "stopped": []}
+    accepted: dict[str, list[Any]] = {"keys": [], STOP_FOR_PORT: [], "stopped": []}
     try:
         with open(ACCEPTED_FILE, encoding="utf-8") as handle:
             return {**accepted, **json.load(handle)}
@@ -26,7 +27,7 @@ def read():
         return accepted
 
 
-def record_stopped(unit):
+def record_stopped(unit: str) -> None:
     """Record that a unit was stopped to free its port. `cluster down` starts the unit again."""
     accepted = read()
     accepted[STOP_FOR_PORT] = [row for row in accepted[STOP_FOR_PORT] if row[0] != unit]

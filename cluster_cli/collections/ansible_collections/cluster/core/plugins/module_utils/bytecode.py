@@ -18,7 +18,7 @@ CHECKED_HASH = (0b11).to_bytes(4, "little")
 DIGEST_BYTES = 32
 
 
-def update(path):
+def update(path: str) -> None:
     """Write the bytecode of a module, unless it is up to date. Ignore errors, because bytecode is optional."""
     with suppress(OSError):
         with open(path, "rb") as handle:
@@ -32,7 +32,7 @@ def update(path):
             previous_files.replace(target, content, info.st_mode & 0o666, info.st_uid, info.st_gid)
 
 
-def is_intact(path, header):
+def is_intact(path: str, header: bytes) -> bool:
     """Return whether a bytecode file has this header, and matches its digest."""
     stored = (previous_files.read(path) or [b""])[0]
     content, digest = stored[:-DIGEST_BYTES], stored[-DIGEST_BYTES:]

@@ -1,5 +1,8 @@
 """Options and privileges of application accounts, shared by the modules for MariaDB and MySQL."""
 
+from collections.abc import Mapping
+from typing import Any
+
 READ = ("SELECT", "SHOW VIEW")
 WRITE = (*READ, "INSERT", "UPDATE", "DELETE", "EXECUTE", "CREATE TEMPORARY TABLES", "LOCK TABLES")
 OWNER = (*WRITE, "CREATE", "ALTER", "DROP", "INDEX", "REFERENCES", "TRIGGER", "CREATE VIEW", "CREATE ROUTINE",
@@ -20,7 +23,7 @@ ARGUMENTS = {
 }
 
 
-def match_schema_case(server, params):
+def match_schema_case(server: Any, params: Mapping[str, Any]) -> tuple[list[str], list[dict[str, Any]]]:
     """Return schemas and accounts, with schema names in lower case if the server stores them that way.
 
     The server variable lower_case_table_names decides this.

@@ -5,16 +5,17 @@ A run that replaces only the comments of a unit file does not count as a change 
 
 import hashlib
 import os
+from collections.abc import Sequence
 
 from ansible_collections.cluster.core.plugins.module_utils import folders, unit_comments
 
 
-def files_below(path):
+def files_below(path: str) -> list[str]:
     """Return all files below a directory in a stable order. For any other path, return only that path."""
     return folders.files_below(path) if os.path.isdir(path) else [path]
 
 
-def checksum(paths):
+def checksum(paths: Sequence[str]) -> str:
     """Return one digest of the names and contents of all files. A missing file differs from an empty one."""
     digest = hashlib.sha256()
     for path in (name for root in paths for name in files_below(root)):
@@ -27,7 +28,7 @@ def checksum(paths):
     return digest.hexdigest()
 
 
-def last_change_time(paths, with_folders=False):
+def last_change_time(paths: Sequence[str], with_folders: bool = False) -> float:
     """Return the time of the last change of these files, in seconds since the epoch. Return 0 if there are none.
 
     The ctime is used, because a rename does not update the mtime. With `with_folders`, the times of directories
@@ -38,7 +39,7 @@ def last_change_time(paths, with_folders=False):
     return max((change_time(name) for name in names if os.path.exists(name)), default=0)
 
 
-def change_time(path):
+def change_time(path: str) -> float:
     """Return the time of the last change of a file or directory."""
     saved = unit_comments.saved_version(path)
     return saved["changed_at"] if saved else os.stat(path).st_ctime

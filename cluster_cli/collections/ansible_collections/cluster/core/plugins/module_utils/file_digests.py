@@ -2,13 +2,14 @@
 
 import json
 import os
+from collections.abc import Mapping
 
 from ansible_collections.cluster.core.plugins.module_utils.ledger import FOLDER, write_json
 
 DIGESTS = os.path.join(FOLDER, "files.json")
 
 
-def record_digests(digests):
+def record_digests(digests: Mapping[str, str | None]) -> None:
     """Record the digests of files after they were written.
 
     `digests` maps each path to its digest, or to None if the file was removed.

@@ -9,6 +9,7 @@ only after the confirmation, so a reboot before then loads the previous rules.
 import os
 import re
 
+from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import rollback_timer, text_files
 
 FOLDER = "/run/cluster/firewall"
@@ -29,18 +30,18 @@ echo 'The new rules were not confirmed in time. The previous ones are restored.'
 """
 
 
-def active_token():
+def active_token() -> str:
     """Return the token of the active rollback timer, or an empty string if there is none."""
     return text_files.read(TOKEN)
 
 
-def loaded_table(module):
+def loaded_table(module: AnsibleModule) -> str:
     """Return the loaded table without counters and set elements, or an empty string if there is none."""
     rc, out, err = module.run_command(["nft", "-s", "-t", "list", "table", *TABLE])
     return normalize_listing(out) if rc == 0 else ""
 
 
-def normalize_listing(listing):
+def normalize_listing(listing: str) -> str:
     """Return the output of `nft list` in a form that can be compared.
 
     Two irrelevant differences are removed. After the rules are reloaded, nft lists a set with a single range as
@@ -49,7 +50,7 @@ def normalize_listing(listing):
     return re.sub(r"\t# count \d+$", "", re.sub(r"\{ ([0-9./-]+) \}", r"\1", listing), flags=re.MULTILINE)
 
 
-def start(module, seconds):
+def start(module: AnsibleModule, seconds: int) -> str:
     """Save the loaded rules, and start the timer that restores them. Return the timer's token.
 
     If the timer of an earlier run is still active, the loaded rules were never confirmed. In that case they are
@@ -67,7 +68,7 @@ def start(module, seconds):
     return token
 
 
-def cancel(module):
+def cancel(module: AnsibleModule) -> None:
     """Cancel the rollback timer, so that the loaded rules are kept."""
     token = active_token()
     if token:

@@ -4,8 +4,11 @@ import contextlib
 import glob
 import os
 import shutil
-import subprocess
 import time
+from collections.abc import Callable
+from typing import Any
+
+from ansible_collections.cluster.core.plugins.module_utils.mounts import is_mount_point
 
 DATA = "/var/lib/mysql"
 OLD_DATA_FOLDER = "cluster-aside"  # directory for old data if the data directory is a mount point
@@ -15,7 +18,7 @@ NOT_MOVED = {OLD_DATA_FOLDER, "lost+found"}
 MARKERS = {"mysql", "grastate.dat"}
 
 
-def data_megabytes():
+def data_megabytes() -> int:
     """Return the size of the data directory in MiB."""
     size = 0
     for folder, _, names in os.walk(DATA):
@@ -25,7 +28,7 @@ def data_megabytes():
     return size >> 20
 
 
-def has_orphaned_tables():
+def has_orphaned_tables() -> bool:
     """Return whether the data directory has tables but no system tables.
 
     A state transfer to this node would delete such tables. Leftovers of an interrupted state transfer do not
@@ -35,12 +38,7 @@ def has_orphaned_tables():
     return not is_expected and bool(glob.glob(os.path.join(DATA, "*", "*.ibd")))
 
 
-def is_mount_point(path):
-    """Return whether a path is a mount point. `os.path.ismount` misses bind mounts within one file system."""
-    return os.path.ismount(path) or subprocess.run(["mountpoint", "-q", path], check=False).returncode == 0
-
-
-def set_aside():
+def set_aside() -> str:
     """Rename the data directory and create an empty one. Return the new path of the old data.
 
     A mount point cannot be renamed, so its content is moved to a directory inside it. Servers and state transfers
@@ -60,7 +58,7 @@ def set_aside():
     return old_data_path
 
 
-def restore_data(old_data_path):
+def restore_data(old_data_path: str) -> None:
     """Restore data that was set aside. Any data that a server created in the meantime is deleted."""
     data = os.path.realpath(DATA)
     if not is_mount_point(data):
@@ -74,7 +72,7 @@ def restore_data(old_data_path):
     os.rmdir(old_data_path)
 
 
-def move_content(source, target, order):
+def move_content(source: str, target: str, order: Callable[[str], Any]) -> None:
     """Move all data to another directory on the same file system. `order` is the sort key for the names."""
     for name in sorted(set(os.listdir(source)) - NOT_MOVED, key=order):
         os.rename(os.path.join(source, name), os.path.join(target, name))

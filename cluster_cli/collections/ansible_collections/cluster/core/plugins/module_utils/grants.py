@@ -1,6 +1,8 @@
 """Privileges of database accounts, shared by the modules for MariaDB and MySQL."""
 
 import re
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from typing import Any
 
 from ansible_collections.cluster.core.plugins.module_utils.database_accounts import RIGHTS
 
@@ -8,22 +10,22 @@ GRANT_PATTERN = re.compile(r"GRANT (.+?) ON (.+?) TO `.+?( WITH GRANT OPTION)?")
 ALL, GRANT_OPTION = "ALL PRIVILEGES", "GRANT OPTION"
 
 
-def wanted_privileges(account):
+def wanted_privileges(account: Mapping[str, Any]) -> dict[str, set[str]]:
     """Return the privileges that an account needs, by the object they apply to."""
     return {schema_pattern(schema): set(RIGHTS[account["rights"]]) for schema in account["schemas"]}
 
 
-def schema_pattern(schema):
+def schema_pattern(schema: str) -> str:
     """Return the object of a GRANT for one schema. `_` is escaped, because it is a wildcard in a GRANT."""
     return "`{}`.*".format(schema.replace("_", r"\_"))
 
 
-def parse_grants(grants, all_privileges=(ALL,)):
+def parse_grants(grants: Iterable[str], all_privileges: Collection[str] = (ALL,)) -> dict[str, set[str]] | None:
     """Parse the output of SHOW GRANTS into privileges by object. Return None if a role or proxy is granted.
 
     `all_privileges` lists the privileges that the server abbreviates as ALL PRIVILEGES on a schema.
     """
-    by_target = {}
+    by_target: dict[str, set[str]] = {}
     for line in grants:
         match = GRANT_PATTERN.fullmatch(line)
         if not match:
@@ -37,13 +39,18 @@ def parse_grants(grants, all_privileges=(ALL,)):
     return {target: privileges for target, privileges in by_target.items() if privileges}
 
 
-def grant_statements(account_name, wanted):
+def grant_statements(account_name: str, wanted: Mapping[str, set[str]]) -> Iterator[str]:
     """Yield the statements that grant these privileges to an account."""
     for target, privileges in wanted.items():
         yield f"GRANT {', '.join(sorted(privileges))} ON {target} TO {account_name}"
 
 
-def privilege_statements(account_name, grants, wanted, all_privileges=(ALL,)):
+def privilege_statements(
+    account_name: str,
+    grants: Iterable[str],
+    wanted: Mapping[str, set[str]],
+    all_privileges: Collection[str] = (ALL,),
+) -> Iterator[str]:
     """Yield the statements that give an account exactly the wanted privileges.
 
     `grants` is the output of SHOW GRANTS; it is empty for a new account. Missing privileges are granted before

@@ -10,13 +10,14 @@ import json
 import os
 import pwd
 import subprocess
+from typing import Any
 
 PATH = "/var/lib/cluster/before.json"
 UNIT_TYPES = (".service", ".socket", ".timer", ".path")
 UNIT_FOLDERS = [f"{prefix}/systemd/system" for prefix in ("/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib")]
 
 
-def read():
+def read() -> dict[str, Any] | None:
     """Return the recorded state, or None if an older version of `cluster` set up the node and recorded none."""
     try:
         with open(PATH, encoding="utf-8") as handle:
@@ -25,7 +26,7 @@ def read():
         return None
 
 
-def current_state():
+def current_state() -> dict[str, Any]:
     """Return the current state of the node."""
     return {
         "enabled": dict(row[:2] for row in systemctl_rows("list-unit-files", "--", *switchable_units())),
@@ -39,7 +40,7 @@ def current_state():
     }
 
 
-def switchable_units():
+def switchable_units() -> list[str]:
     """Return the units that can be enabled or are masked.
 
     Querying all units takes a third of a second. To save time, `current_state` queries only these units, which
@@ -54,7 +55,7 @@ def switchable_units():
     return sorted(names)
 
 
-def is_switchable(path):
+def is_switchable(path: str) -> bool:
     """Return whether a unit file has an [Install] section or is empty. The file of a masked unit is empty."""
     try:
         with open(path, "rb") as handle:
@@ -64,25 +65,25 @@ def is_switchable(path):
     return not content or b"[Install]" in content
 
 
-def accounts():
+def accounts() -> list[str]:
     """Return the names of all accounts and groups."""
     return sorted({entry.pw_name for entry in pwd.getpwall()} | {entry.gr_name for entry in grp.getgrall()})
 
 
-def localtime():
+def localtime() -> str | None:
     """Return the target of the link /etc/localtime: empty if it does not exist, None if it is a regular file."""
     if os.path.islink("/etc/localtime"):
         return os.readlink("/etc/localtime")
     return None if os.path.exists("/etc/localtime") else ""
 
 
-def broken_links():
+def broken_links() -> list[str]:
     """Return the broken symbolic links that would start units at boot."""
     links = glob.glob("/etc/systemd/system/*.wants/*") + glob.glob("/etc/systemd/system/*.service")
     return sorted(path for path in links if not os.path.exists(path))
 
 
-def systemctl_rows(*args):
+def systemctl_rows(*args: str) -> list[list[str]]:
     """Return the rows of a systemctl list, each split into words."""
     command = ["systemctl", "--plain", "--no-legend", "--no-pager", *args]
     result = subprocess.run(

@@ -22,6 +22,8 @@ Other files in the same directory:
 import json
 import os
 import shutil
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from ansible_collections.cluster.core.plugins.module_utils import initial_state
 
@@ -43,7 +45,7 @@ KINDS = (
 )
 
 
-def read():
+def read() -> dict[str, list[Any]]:
     """Return the names in the ledger by kind. All lists are empty if nothing was recorded yet."""
     try:
         with open(LEDGER, encoding="utf-8") as handle:
@@ -53,19 +55,19 @@ def read():
     return {kind: ledger.get(kind, []) for kind in KINDS}
 
 
-def write(ledger):
+def write(ledger: Mapping[str, Any]) -> None:
     """Replace the ledger atomically. Only root can read it."""
     record_initial_state()
     write_json(LEDGER, ledger)
 
 
-def record_initial_state():
+def record_initial_state() -> None:
     """Record the state of the node. Call this before the first change; later calls do nothing."""
     if not os.path.exists(LEDGER) and not os.path.exists(initial_state.PATH):
         write_json(initial_state.PATH, initial_state.current_state())
 
 
-def write_json(path, document):
+def write_json(path: str, document: object) -> None:
     """Replace a JSON file atomically."""
     os.makedirs(FOLDER, mode=0o700, exist_ok=True)
     temp_path = path + ".new"
@@ -76,7 +78,7 @@ def write_json(path, document):
     os.rename(temp_path, path)
 
 
-def add(kind, names):
+def add(kind: str, names: Iterable[Any]) -> None:
     """Add names to a list of the ledger. Names that are already in the list are not added again."""
     ledger = read()
     new = [name for name in names if name not in ledger[kind]]
@@ -85,17 +87,17 @@ def add(kind, names):
         write(ledger)
 
 
-def original_path(path):
+def original_path(path: str) -> str:
     """Return the path where the original of a replaced file is kept."""
     return os.path.join(ORIGINALS, path.strip("/").replace("/", "%"))
 
 
-def record_file(path):
+def record_file(path: str) -> None:
     """Record a file before it is written for the first time, and save a copy if the file already exists."""
     record_files([path])
 
 
-def record_files(paths):
+def record_files(paths: Iterable[str]) -> None:
     """Record several files as `record_file` does. The ledger is written only once, because a flush is slow."""
     ledger = read()
     new = [path for path in dict.fromkeys(paths) if path not in ledger["created"] + ledger["replaced"]]
@@ -113,7 +115,7 @@ def record_files(paths):
         write(ledger)
 
 
-def is_replaced_by_user(path, mark):
+def is_replaced_by_user(path: str, mark: str) -> bool:
     """Return whether the user has replaced a placeholder file that `cluster` wrote.
 
     The placeholder is a regular file that contains the text `mark`. Anything else at the path counts as a
@@ -125,7 +127,7 @@ def is_replaced_by_user(path, mark):
         return mark.encode() not in handle.read()
 
 
-def flush(*paths):
+def flush(*paths: str) -> None:
     """Write files and directories to disk, so that they survive a power loss."""
     for path in paths:
         handle = os.open(path, os.O_RDONLY)
@@ -135,7 +137,7 @@ def flush(*paths):
             os.close(handle)
 
 
-def record_modes(paths):
+def record_modes(paths: Iterable[str]) -> None:
     """Record the owner and mode of files before they are changed for the first time."""
     ledger = read()
     recorded = {*ledger["created"], *ledger["replaced"], *(row[0] for row in ledger["modes"])}
@@ -145,7 +147,7 @@ def record_modes(paths):
         write(ledger)
 
 
-def copy_with_owner(source, target):
+def copy_with_owner(source: str, target: str) -> None:
     """Copy a file with its mode, times and owner."""
     shutil.copy2(source, target)
     info = os.stat(source)

@@ -1,6 +1,7 @@
 """Compare passwords with the hashes that MySQL stores, and change the passwords of accounts."""
 
 import hashlib
+from collections.abc import Iterator, Sequence
 
 from ansible_collections.cluster.core.plugins.module_utils.mysql_server import quote_string
 
@@ -11,7 +12,7 @@ TRIPLES = [(0, 10, 20), (21, 1, 11), (12, 22, 2), (3, 13, 23), (24, 4, 14), (15,
 PREFIX, SALT_LENGTH = b"$A$", 20
 
 
-def hash_matches(stored, password):
+def hash_matches(stored: bytes, password: str) -> bool:
     """Return whether a stored hash belongs to this password.
 
     caching_sha2_password stores these parts in order: `$A$`, the number of rounds in thousands as hexadecimal
@@ -25,7 +26,7 @@ def hash_matches(stored, password):
     )
 
 
-def sha256_crypt(password, salt, rounds):
+def sha256_crypt(password: bytes, salt: bytes, rounds: int) -> str:
     """Return the digest of "Unix crypt using SHA-256 and SHA-512" by Ulrich Drepper, with a salt of any length."""
     inner = hashlib.sha256(password + salt + password).digest()
     digest = hashlib.sha256(password + salt + repeat_to_length(inner, len(password)))
@@ -45,19 +46,19 @@ def sha256_crypt(password, salt, rounds):
     return encode(current)
 
 
-def repeat_to_length(digest, length):
+def repeat_to_length(digest: bytes, length: int) -> bytes:
     """Repeat a digest up to this length."""
     return (digest * (length // len(digest) + 1))[:length]
 
 
-def encode(digest):
+def encode(digest: bytes) -> str:
     """Return the digest in the base 64 encoding of SHA-crypt."""
     rows = [((digest[a] << 16) | (digest[b] << 8) | digest[c], 4) for a, b, c in TRIPLES]
     rows.append(((digest[31] << 8) | digest[30], 3))
     return "".join(ALPHABET[(value >> (6 * place)) & 63] for value, count in rows for place in range(count))
 
 
-def password_statements(account_name, stored, wanted):
+def password_statements(account_name: str, stored: Sequence[bytes], wanted: Sequence[str]) -> Iterator[str]:
     """Yield the statements that make an account accept exactly the wanted passwords (one or two).
 
     `stored` contains the hashes that the server stores (`Server.passwords`); it is empty for a new account.

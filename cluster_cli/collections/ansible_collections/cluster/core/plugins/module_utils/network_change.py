@@ -12,6 +12,8 @@ import re
 import shlex
 import tarfile
 import time
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any
 
 from ansible_collections.cluster.core.plugins.module_utils import (
     interfaces,
@@ -39,19 +41,21 @@ class Change:
         managers: For each interface that `cluster` takes over, the program that currently manages it.
     """
 
-    def __init__(self, rows, files, managers):
+    def __init__(
+        self, rows: Sequence[Mapping[str, Any]], files: Mapping[str, str | None], managers: Mapping[str, str]
+    ) -> None:
         self.rows, self.files, self.managers = rows, files, managers
         self.names = [row["name"] for row in rows]
         self.networkd_was_running = interfaces.is_networkd_running()
 
-    def changed_devices(self):
+    def changed_devices(self) -> list[str]:
         """Return the bonds and VLANs that changed or were removed. VLANs come first, because they use bonds."""
         paths = [path for path in self.files if path.endswith(".netdev")]
         names = {os.path.basename(path).removeprefix("05-cluster-").removesuffix(".netdev") for path in paths}
         vlans = [row["name"] for row in self.rows if row["kind"] == "vlan"]
         return sorted(names, key=lambda name: (name not in vlans, name))
 
-    def apply_commands(self, misconfigured):
+    def apply_commands(self, misconfigured: Collection[str]) -> Iterator[str]:
         """Yield the commands that apply the change.
 
         `misconfigured` lists the interfaces that have the right configuration file but not the right state.
@@ -73,7 +77,7 @@ class Change:
             yield "networkctl reload"
             yield from (f"networkctl reconfigure {name}" for name in misconfigured)
 
-    def rollback_commands(self):
+    def rollback_commands(self) -> Iterator[str]:
         """Yield the commands that restore the previous state of the interfaces.
 
         The rollback script runs these commands after it has restored the configuration files.
@@ -96,7 +100,7 @@ class Change:
             yield from (f"ip address replace {address} dev {name}" for address in addresses.get(name, ()))
             yield from (f"ip route replace {' '.join(route)}" for route in interfaces.routes(name))
 
-    def write_scripts(self, token, misconfigured):
+    def write_scripts(self, token: str, misconfigured: Collection[str]) -> None:
         """Write both scripts, and archives of the new and the previous files."""
         existing = [path for path in self.files if os.path.exists(path)]
         with create_archive(OLD_ARCHIVE) as before:
@@ -113,7 +117,7 @@ class Change:
         text_files.write(APPLY_SCRIPT, apply_script(token, self.apply_commands(misconfigured)))
 
 
-def apply_script(token, lines):
+def apply_script(token: str, lines: Iterable[str]) -> str:
     """Return a script that stops at the first error, and writes the exit code and the output to a file."""
     body = "\n".join(lines)
     return (
@@ -124,7 +128,7 @@ def apply_script(token, lines):
 
 
 @contextlib.contextmanager
-def create_archive(path):
+def create_archive(path: str) -> Iterator[tarfile.TarFile]:
     """Create a tar archive of files with absolute paths, owners and modes. The archive is written atomically."""
     with open(path + ".new", "wb") as file:
         with tarfile.open(fileobj=file, mode="w") as handle:
@@ -134,7 +138,7 @@ def create_archive(path):
     os.rename(path + ".new", path)
 
 
-def add_text(handle, path, text):
+def add_text(handle: tarfile.TarFile, path: str, text: str) -> None:
     """Add a file with this text to an archive."""
     content = text.encode("utf-8", "surrogateescape")
     member = tarfile.TarInfo(path.lstrip("/"))
@@ -142,7 +146,7 @@ def add_text(handle, path, text):
     handle.addfile(member, io.BytesIO(content))
 
 
-def extract_commands(archive_path, removed):
+def extract_commands(archive_path: str, removed: Sequence[str]) -> list[str]:
     """Return the commands that extract an archive to / and remove other files."""
     return [
         f"tar -C / --no-overwrite-dir -xf {archive_path}",

@@ -7,7 +7,9 @@ the token file and the unit, so that nothing is rolled back.
 
 import os
 import time
+from collections.abc import Iterable
 
+from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import ledger, rollback_timer, text_files
 
 FOLDER = os.path.join(ledger.FOLDER, "network")  # not in /run, because it must survive a power failure
@@ -33,7 +35,7 @@ WantedBy=sysinit.target
 """
 
 
-def rollback_script(file_commands, network_commands):
+def rollback_script(file_commands: Iterable[str], network_commands: Iterable[str]) -> str:
     """Return the rollback script.
 
     The script continues after errors, because a partial rollback could leave the node unreachable.
@@ -51,12 +53,12 @@ echo 'The new interfaces were not confirmed in time. The previous ones are resto
 """
 
 
-def active_token():
+def active_token() -> str:
     """Return the token of the active rollback timer, or an empty string if there is none."""
     return text_files.read(TOKEN)
 
 
-def started_at():
+def started_at() -> float:
     """Return when the rollback timer was started, in seconds since the epoch. Return 0 if there is none."""
     try:
         return os.stat(TOKEN).st_mtime
@@ -64,14 +66,14 @@ def started_at():
         return 0
 
 
-def start(module, token, seconds):
+def start(module: AnsibleModule, token: str, seconds: int) -> None:
     """Start the rollback timer, and enable the unit that rolls back at the next boot."""
     rollback_timer.enable_at_boot(UNIT, BOOT_UNIT_TEXT)
     rollback_timer.start(module, f"{UNIT}-{token}", seconds, SCRIPT, token)
     text_files.write(TOKEN, token)
 
 
-def cancel(module):
+def cancel(module: AnsibleModule) -> None:
     """Cancel the timer and the rollback at the next boot, so that the new interfaces are kept."""
     token = active_token()
     if os.path.lexists(TOKEN):
@@ -80,7 +82,7 @@ def cancel(module):
     rollback_timer.stop(module, f"{UNIT}-{token}")
 
 
-def finish_pending_rollback(module, timeout):
+def finish_pending_rollback(module: AnsibleModule, timeout: int) -> None:
     """If an interrupted run did not confirm its change, wait until that change is rolled back.
 
     If the timer has not rolled the change back after `timeout` seconds, run the rollback script directly.

@@ -6,14 +6,16 @@ because the services read the new files at boot anyway.
 
 import hashlib
 import os
+from collections.abc import Mapping, Sequence
 
 from ansible_collections.cluster.core.plugins.module_utils import file_digests, folders, ledger
 
 FOLDER = "/run/cluster/previous"
 SUFFIX = ".previous"  # a path can have been both a file and a directory, so the copies need other names
+Version = tuple[bytes, int, int, int]  # content, mode, owner and group
 
 
-def backup_path(kind, path):
+def backup_path(kind: str, path: str) -> str:
     """Return the path at which the previous version of a file is kept.
 
     `kind` is "replaced", or "created" for a file that did not exist before.
@@ -21,7 +23,7 @@ def backup_path(kind, path):
     return os.path.join(FOLDER, kind, path.lstrip("/") + SUFFIX)
 
 
-def back_up(paths):
+def back_up(paths: Sequence[str]) -> None:
     """Back up files before they change. An existing backup is not overwritten."""
     os.makedirs(os.path.dirname(FOLDER), mode=0o755, exist_ok=True)
     os.makedirs(FOLDER, mode=0o700, exist_ok=True)
@@ -36,7 +38,7 @@ def back_up(paths):
             open(target, "w").close()
 
 
-def list_backed_up(paths):
+def list_backed_up(paths: Sequence[str]) -> list[str]:
     """Return the files that have a backup. `paths` lists the files and directories to check."""
     originals = set()
     for kind in ("replaced", "created"):
@@ -49,7 +51,7 @@ def list_backed_up(paths):
     return sorted(originals)
 
 
-def discard(paths):
+def discard(paths: Sequence[str]) -> None:
     """Delete the previous versions of files."""
     for path in paths:
         for kind in ("replaced", "created"):
@@ -57,14 +59,14 @@ def discard(paths):
                 os.unlink(backup_path(kind, path))
 
 
-def restore(paths):
+def restore(paths: Sequence[str]) -> dict[str, Version | None]:
     """Restore the previous versions. Return the overwritten versions, in the form that `write` accepts."""
     current = {path: read(path) for path in paths}
     write({path: read(backup_path("replaced", path)) for path in paths})
     return current
 
 
-def read(path):
+def read(path: str) -> Version | None:
     """Return the content, mode, owner and group of a file, or None if it does not exist."""
     try:
         with open(path, "rb") as handle:
@@ -74,7 +76,7 @@ def read(path):
         return None
 
 
-def write(versions):
+def write(versions: Mapping[str, Version | None]) -> None:
     """Write file versions as returned by `read`. Delete a file whose version is None."""
     for path, version in versions.items():
         if not version and os.path.isfile(path):
@@ -87,7 +89,7 @@ def write(versions):
     file_digests.record_digests(digests)
 
 
-def replace(path, content, mode, owner, group):
+def replace(path: str, content: bytes, mode: int, owner: int, group: int) -> None:
     """Replace a file atomically."""
     folders.create(os.path.dirname(path))
     temp_path = os.path.join(os.path.dirname(path), f".cluster-{os.path.basename(path)}")

@@ -1,7 +1,10 @@
 """The account with which the nodes of a MySQL group fetch missing transactions from each other."""
 
+from collections.abc import Iterator
+
+from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils.mysql_passwords import password_statements
-from ansible_collections.cluster.core.plugins.module_utils.mysql_server import quote_string
+from ansible_collections.cluster.core.plugins.module_utils.mysql_server import Server, quote_string
 
 CHANNEL = "group_replication_recovery"
 GRANTS = (
@@ -13,11 +16,11 @@ GRANTS = (
 class RecoveryAccount:
     """The account on this node. In check mode, nothing is changed."""
 
-    def __init__(self, module, server):
+    def __init__(self, module: AnsibleModule, server: Server) -> None:
         self.server, self.check_mode = server, module.check_mode
         self.name, self.passwords = module.params["account"], module.params["passwords"]
 
-    def ensure(self, is_member):
+    def ensure(self, is_member: bool) -> bool:
         """Create the account and configure this node to use it. Return whether anything had to change.
 
         `is_member` indicates whether the node is in the group.
@@ -26,7 +29,7 @@ class RecoveryAccount:
         configured = self.configure_recovery()
         return created or configured
 
-    def create(self, is_member):
+    def create(self, is_member: bool) -> bool:
         """Create or update the account. Return whether that was necessary.
 
         A member of a group receives the account from the primary. Outside a group, each node creates the account
@@ -40,7 +43,7 @@ class RecoveryAccount:
             self.server.query(";\n".join([*before, *statements, *after]) + ";\n")
         return bool(statements)
 
-    def statements(self):
+    def statements(self) -> Iterator[str]:
         """Yield the statements that create the account, or change its passwords and privileges."""
         account, stored = f"`{self.name}`@`%`", self.server.passwords(self.name)
         yield from password_statements(account, stored, self.passwords)
@@ -49,7 +52,7 @@ class RecoveryAccount:
         if "GROUP_REPLICATION_STREAM" not in granted or "replication_group_members" not in granted:
             yield from (grant.format(account) for grant in GRANTS)
 
-    def configure_recovery(self):
+    def configure_recovery(self) -> bool:
         """Configure this node to use the account for recovery. Return whether that was necessary."""
         password = self.passwords[0]
         current = self.server.query(

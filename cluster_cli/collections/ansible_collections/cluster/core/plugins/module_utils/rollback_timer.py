@@ -4,14 +4,16 @@ import contextlib
 import fcntl
 import os
 import time
+from collections.abc import Iterator
 
+from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import text_files
 
 UNITS = "/etc/systemd/system"
 
 
 @contextlib.contextmanager
-def locked(path):
+def locked(path: str) -> Iterator[None]:
     """Hold an exclusive lock, so that Ansible and a rollback script never make changes at the same time.
 
     `path` is the lock file. Its directory is created with access for root only.
@@ -22,12 +24,12 @@ def locked(path):
         yield
 
 
-def new_token():
+def new_token() -> str:
     """Return a unique name for one change."""
     return f"{os.getpid()}-{time.monotonic_ns()}"
 
 
-def start(module, unit, seconds, script, *arguments):
+def start(module: AnsibleModule, unit: str, seconds: int, script: str, *arguments: str) -> None:
     """Start a systemd timer that runs a script after a number of seconds, independently of this process.
 
     `script` is the path of the script, not its text. The script must be a file, because a multi-line command in
@@ -41,17 +43,17 @@ def start(module, unit, seconds, script, *arguments):
         module.fail_json(msg=f"cannot start the rollback timer, so nothing was changed: {(err or out).strip()}")
 
 
-def stop(module, unit):
+def stop(module: AnsibleModule, unit: str) -> None:
     """Stop a timer. If it has already expired, its script finds no token and does nothing."""
     module.run_command(["systemctl", "stop", f"{unit}.timer"])
 
 
-def boot_files(unit):
+def boot_files(unit: str) -> tuple[str, str]:
     """Return the paths of a unit that rolls back at boot, and of the link that enables it."""
     return f"{UNITS}/{unit}.service", f"{UNITS}/sysinit.target.wants/{unit}.service"
 
 
-def enable_at_boot(unit, text):
+def enable_at_boot(unit: str, text: str) -> None:
     """Write and enable a unit that rolls back at the next boot. `systemctl enable` would run a daemon-reload."""
     path, link = boot_files(unit)
     text_files.write(path, text, 0o644)
@@ -60,7 +62,7 @@ def enable_at_boot(unit, text):
         os.symlink(path, link)
 
 
-def disable_at_boot(unit):
+def disable_at_boot(unit: str) -> None:
     """Remove a unit that rolls back at boot."""
     for path in filter(os.path.lexists, boot_files(unit)):
         os.unlink(path)

@@ -3,7 +3,9 @@
 import json
 import os
 import time
+from collections.abc import Mapping
 
+from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import ledger
 
 COMMANDS = os.path.join(ledger.FOLDER, "health.json")  # the last health command of each service
@@ -19,10 +21,10 @@ class Health:
         seconds: How long to wait for the service to become healthy.
     """
 
-    def __init__(self, module, command, parts, seconds):
+    def __init__(self, module: AnsibleModule, command: str, parts: str | None, seconds: float) -> None:
         self.module, self.command, self.parts, self.seconds = module, command, parts, seconds
 
-    def wait(self, working, seconds=None):
+    def wait(self, working: set[str], seconds: float | None = None) -> str:
         """Wait until the service is healthy. Return the problem after a timeout, or "" on success.
 
         `working` contains the parts that were up before the change.
@@ -37,16 +39,16 @@ class Health:
             # Pause as long as the check took, so that a slow check leaves processor time for the service.
             time.sleep(min(max(SHORTEST_PAUSE, time.monotonic() - start_time), LONGEST_PAUSE))
 
-    def problem(self):
+    def problem(self) -> str:
         """Run the health command. Return its error output, or "" if it succeeds."""
         rc, out, err = self.module.run_command(self.command, use_unsafe_shell=True)
         return "" if rc == 0 else (err or out).strip() or f"the health command failed: {self.command}"
 
-    def working(self):
+    def working(self) -> set[str]:
         """Return the parts that are up."""
         return {part for part, state in self.states().items() if state == "up"}
 
-    def states(self):
+    def states(self) -> dict[str, str]:
         """Return the state of each part, such as a server of a load balancer: up, down or starting."""
         if not self.parts:
             return {}
@@ -55,14 +57,14 @@ class Health:
         return {part: state for state, _, part in rows if part}
 
 
-def check_groups(working, states, expired):
+def check_groups(working: set[str], states: Mapping[str, str], expired: bool) -> str:
     """Return an error message if a group had a working part before the change and has none now, or else "".
 
     A part is a component of the service, such as a backend server, and is named GROUP/NAME. A group that has only
     new parts is ignored, because the run might set those parts up later. `expired` is true if the time limit has
     passed. Parts that are still starting then count as up, because their first health check has not run yet.
     """
-    groups = {}
+    groups: dict[str, dict[str, str]] = {}
     for part, state in states.items():
         groups.setdefault(part.rpartition("/")[0], {})[part] = state
     accepted = {"up", "starting"} if expired else {"up"}
@@ -72,19 +74,19 @@ def check_groups(working, states, expired):
     return ""
 
 
-def last_command(service):
+def last_command(service: str) -> str | None:
     """Return the health command of the configuration that a service used last, or None if it is unknown."""
     return recorded_commands().get(service)
 
 
-def record_command(service, command):
+def record_command(service: str, command: str) -> None:
     """Record the health command of the configuration that a service uses now."""
     commands = recorded_commands()
     if commands.get(service) != command:
         ledger.write_json(COMMANDS, {**commands, service: command})
 
 
-def recorded_commands():
+def recorded_commands() -> dict[str, str]:
     """Return the recorded health commands by service."""
     try:
         with open(COMMANDS, encoding="utf-8") as handle:

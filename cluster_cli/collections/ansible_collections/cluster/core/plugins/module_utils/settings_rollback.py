@@ -6,6 +6,7 @@ expires, the next run restores them instead.
 
 import os
 
+from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import rollback_timer, text_files
 
 FOLDER = "/var/lib/cluster/settings-trial"
@@ -20,13 +21,13 @@ exec systemctl restart "$1"
 class SettingsRollback:
     """The previous settings of one server, and the timer that restores them."""
 
-    def __init__(self, module):
+    def __init__(self, module: AnsibleModule) -> None:
         self.module, self.unit, self.config = module, module.params["unit"], module.params["config"]
         self.saved = os.path.join(FOLDER, f"{self.unit}.cnf")
         self.script = os.path.join(FOLDER, "go-back")
         self.timer = f"cluster-settings-way-back-{self.unit}"
 
-    def start(self, seconds):
+    def start(self, seconds: int) -> None:
         """Save the current settings, and start the timer that restores them if the new ones fail."""
         os.makedirs(FOLDER, mode=0o700, exist_ok=True)
         text_files.write(self.script, SCRIPT)
@@ -34,12 +35,12 @@ class SettingsRollback:
         text_files.write(self.saved, text_files.read(self.config))
         rollback_timer.start(self.module, self.timer, seconds, self.script, self.unit, self.config, self.saved)
 
-    def accept(self):
+    def accept(self) -> None:
         """Keep the new settings, and cancel the timer."""
         os.unlink(self.saved)
         rollback_timer.stop(self.module, self.timer)
 
-    def restore(self):
+    def restore(self) -> None:
         """Restore the saved settings and restart the server. Do nothing if no settings are saved."""
         if os.path.exists(self.saved):
             rollback_timer.stop(self.module, self.timer)

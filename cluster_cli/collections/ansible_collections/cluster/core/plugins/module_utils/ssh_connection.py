@@ -3,7 +3,7 @@
 import os
 
 
-def client_connection():
+def client_connection() -> str:
     """Return the value of SSH_CONNECTION: client address and port, server address and port. Empty without SSH.
 
     sudo removes the variable from the environment, so the environments of all parent processes are searched.

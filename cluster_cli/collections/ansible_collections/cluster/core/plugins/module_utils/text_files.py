@@ -3,7 +3,7 @@
 import os
 
 
-def read(path):
+def read(path: str) -> str:
     """Return the text of a file, or an empty string if it does not exist."""
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as handle:
@@ -12,7 +12,7 @@ def read(path):
         return ""
 
 
-def write(path, text, mode=0o600):
+def write(path: str, text: str, mode: int = 0o600) -> None:
     """Replace a file atomically, and write it to disk before returning."""
     temp_path = path + ".new"
     with open(temp_path, "w", encoding="utf-8", errors="surrogateescape") as handle:

@@ -2,6 +2,8 @@
 
 import time
 
+from ansible_collections.cluster.core.plugins.module_utils.running_settings import Server
+
 FOLDER = "/usr/share/zoneinfo"
 PROGRAMS = {"mariadb": "mariadb-tzinfo-to-sql", "mysql": "mysql_tzinfo_to_sql"}  # by client program
 UNUSED_PREFIXES = ("'posix/", "'right/")  # copies of the other zones, and variants of them with leap seconds
@@ -20,17 +22,17 @@ REPLICA_SECONDS = 10
 class TimeZones:
     """The time zone tables of a running server, and the server's default time zone."""
 
-    def __init__(self, server, zone):
+    def __init__(self, server: Server, zone: str) -> None:
         self.server, self.zone = server, zone
         self.engine = server.params["client"][0]  # the client program is called mariadb or mysql
 
-    def should_fill(self):
+    def should_fill(self) -> bool:
         """Return whether the tables are empty, and this node can fill them now."""
         if self.server.query("SELECT COUNT(*) FROM mysql.time_zone_name") != (True, "0"):
             return False
         return self.engine == "mariadb" or self.server.query(CANNOT_WRITE) == (True, "0")
 
-    def fill(self):
+    def fill(self) -> bool:
         """Fill the tables if they are empty, and set the time zone. Return whether this call filled them."""
         empty = self.should_fill()
         if empty:
@@ -47,7 +49,7 @@ class TimeZones:
             self.set_zone()
         return empty
 
-    def set_zone(self):
+    def set_zone(self) -> None:
         """Set the time zone of the running server.
 
         On a replica, this fails until the tables have been replicated, so it is retried for REPLICA_SECONDS. If it
@@ -58,7 +60,7 @@ class TimeZones:
             time.sleep(0.5)
 
 
-def remove_unused_zones(sql):
+def remove_unused_zones(sql: str) -> str:
     """Return the statements without unused zones.
 
     Each zone begins with an INSERT into `time_zone`. The zone's name follows in an INSERT into `time_zone_name`,

@@ -7,6 +7,8 @@ the file changes again. They are stored in /run, because all services read the c
 import hashlib
 import json
 import os
+from collections.abc import Mapping
+from typing import Any
 
 from ansible_collections.cluster.core.plugins.module_utils.ledger import write_json
 
@@ -14,17 +16,22 @@ UNIT_FOLDER = "/etc/systemd/system/"
 FOLDER = "/run/cluster/unit-comments"
 
 
-def only_comments_differ(path, before, after):
+def only_comments_differ(path: str, before: str | None, after: str | None) -> bool:
     """Return whether `path` is a unit file whose old and new text have the same settings. None means no file."""
-    return path.startswith(UNIT_FOLDER) and None not in (before, after) and settings(before) == settings(after)
+    return (
+        path.startswith(UNIT_FOLDER)
+        and before is not None
+        and after is not None
+        and settings(before) == settings(after)
+    )
 
 
-def settings(text):
+def settings(text: str) -> list[str]:
     """Return the lines of a unit file that are not comments (systemd.syntax(7))."""
     return [line for line in text.split("\n") if not line.lstrip(" \t").startswith(("#", ";"))]
 
 
-def version_of_settings(path):
+def version_of_settings(path: str) -> dict[str, Any]:
     """Return the saved digest and change time of a unit file, or the current ones if none are saved."""
     if saved := saved_version(path):
         return saved
@@ -32,13 +39,13 @@ def version_of_settings(path):
         return {"digest": hashlib.sha256(handle.read()).hexdigest(), "changed_at": os.stat(path).st_ctime}
 
 
-def save_version(path, version):
+def save_version(path: str, version: Mapping[str, Any]) -> None:
     """Save the old digest and change time of a unit file whose comments were just replaced."""
     os.makedirs(os.path.dirname(record_path(path)), mode=0o755, exist_ok=True)
     write_json(record_path(path), {"version": version, "valid_for": identity(path)})
 
 
-def saved_version(path):
+def saved_version(path: str) -> dict[str, Any] | None:
     """Return a file's saved digest and change time, or None if none are saved or the file has changed since."""
     if not path.startswith(UNIT_FOLDER):
         return None
@@ -50,12 +57,12 @@ def saved_version(path):
         return None
 
 
-def identity(path):
+def identity(path: str) -> list[int]:
     """Return values that change whenever a file is written or replaced."""
     info = os.stat(path)
     return [info.st_ino, info.st_size, info.st_ctime_ns]
 
 
-def record_path(path):
+def record_path(path: str) -> str:
     """Return the path of the file that holds the saved values."""
     return os.path.join(FOLDER, path.removeprefix(UNIT_FOLDER))

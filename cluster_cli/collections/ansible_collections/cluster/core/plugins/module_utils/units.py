@@ -6,7 +6,10 @@ started again.
 
 import os
 import re
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
 
+from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import initial_state
 from ansible_collections.cluster.core.plugins.module_utils.systemctl import full_name, systemctl, unit_log
 
@@ -39,7 +42,14 @@ class Units:
             false, only the services of the operating system are started.
     """
 
-    def __init__(self, module, changes, initial, stopped, restart_previous=True):
+    def __init__(
+        self,
+        module: AnsibleModule,
+        changes: Mapping[str, Any],
+        initial: Mapping[str, Any] | None,
+        stopped: Iterable[str],
+        restart_previous: bool = True,
+    ) -> None:
         self.module, self.initial, self.restart_previous = module, initial, restart_previous
         self.started = [full_name(name) for name in changes["services"]]
         self.installed = [path.rpartition("/")[2] for path in changes["created"] if re.fullmatch(UNIT_FILE, path)]
@@ -47,7 +57,7 @@ class Units:
         configured = {match.group(1) for match in matches if match}
         self.changed = sorted({*self.started, *configured, *stopped} - {*self.installed, UPGRADE_UNIT})
 
-    def stop_and_clean(self):
+    def stop_and_clean(self) -> None:
         """Stop the units that `cluster` started or installed. Disable the installed ones.
 
         The state directories of the installed units below /var/lib are deleted.
@@ -60,11 +70,11 @@ class Units:
         if self.installed:
             systemctl(self.module, "disable", *self.installed)
 
-    def exists(self, name):
+    def exists(self, name: str) -> bool:
         """Return whether systemd knows the unit."""
         return systemctl(self.module, "show", "-p", "LoadState", "--value", name)[1] in ("loaded", "masked")
 
-    def ran_before(self, name):
+    def ran_before(self, name: str) -> bool:
         """Return whether the unit ran before the cluster was installed.
 
         If the initial state was not recorded, assume that every unit ran before, except those that `cluster`
@@ -72,7 +82,7 @@ class Units:
         """
         return name in self.initial["active"] if self.initial else name not in self.started
 
-    def unmask(self):
+    def unmask(self) -> None:
         """Unmask the units that the database roles masked."""
         masked = [name for name in MASKED if os.path.realpath(f"{FOLDER}/{name}") == "/dev/null"]
         masked_by_cluster = [
@@ -81,7 +91,7 @@ class Units:
         if masked_by_cluster:
             systemctl(self.module, "unmask", *masked_by_cluster)
 
-    def restore(self, names):
+    def restore(self, names: Sequence[str]) -> tuple[list[str], list[str]]:
         """Restore the state that units had before the cluster was installed.
 
         Return the units that were started again, and a message for each unit that does not start.
@@ -106,24 +116,24 @@ class Units:
                 failed.append(f"{name} ran before the installation, but does not start: {reason}")
         return running, failed
 
-    def disable(self, name):
+    def disable(self, name: str) -> list[str]:
         """Prevent a unit from starting at the next boot. Return a message if it ran before the installation."""
         systemctl(self.module, "disable", name)
         message = f"{name} ran before the installation, and stays stopped: it could disturb the other nodes"
         return [message] if self.ran_before(name) else []
 
-    def restore_enablement(self, name):
+    def restore_enablement(self, name: str) -> None:
         """Enable, disable or mask a unit as it was before."""
         before = self.initial["enabled"].get(name) if self.initial else None
         if before in VERBS and systemctl(self.module, "is-enabled", name)[1] != before:
             systemctl(self.module, VERBS[before], name)
 
-    def remove_broken_links(self):
+    def remove_broken_links(self) -> None:
         """Remove the links that now point to removed units."""
         for path in filter(self.broke_after_install, initial_state.broken_links()):
             os.unlink(path)
 
-    def broke_after_install(self, path):
+    def broke_after_install(self, path: str) -> bool:
         """Return whether a link became broken only after the cluster was installed."""
         if self.initial:
             return path not in self.initial["dangling"]

@@ -4,6 +4,8 @@
 import grp
 import os
 import stat
+from collections.abc import Mapping
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import folders, ledger, umask
@@ -108,7 +110,7 @@ INSTALL = {
 }
 
 
-def read(path):
+def read(path: str) -> str:
     """Return the text of a file, or an empty string if it does not exist."""
     try:
         with open(path, encoding="utf-8", errors="replace") as handle:
@@ -117,7 +119,7 @@ def read(path):
         return ""
 
 
-def public_key_of(private_key):
+def public_key_of(private_key: str) -> str:
     """Return the public key of a private key as PEM; empty if the key or python3-cryptography is missing."""
     try:
         from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_pem_private_key
@@ -128,7 +130,7 @@ def public_key_of(private_key):
     return key.public_key().public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode()
 
 
-def certificate_public_key(certificate):
+def certificate_public_key(certificate: str) -> str:
     """Return the public key of the first certificate in a chain as PEM."""
     from cryptography import x509
     from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
@@ -137,20 +139,22 @@ def certificate_public_key(certificate):
     return public.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo).decode()
 
 
-def group_id(module, name):
+def group_id(module: AnsibleModule, name: str) -> int:
     """Return the ID of a group. Fail if it does not exist."""
     try:
         return grp.getgrnam(name).gr_gid
     except KeyError:
-        module.fail_json(msg=f"group {name} does not exist on this node. Is the package of its service installed?")
+        return module.fail_json(
+            msg=f"group {name} does not exist on this node. Is the package of its service installed?"
+        )
 
 
-def key_file_mode(item):
+def key_file_mode(item: Mapping[str, Any]) -> int:
     """Return the mode of the files that contain the private key."""
     return 0o600 if item["group"] == "root" else 0o640
 
 
-def has_correct_permissions(item, path):
+def has_correct_permissions(item: Mapping[str, Any], path: str) -> bool:
     """Return whether a file with a private key has the right owner, group and mode."""
     try:
         info = os.stat(path)
@@ -160,7 +164,7 @@ def has_correct_permissions(item, path):
     return (stat.S_IMODE(info.st_mode), info.st_uid, info.st_gid) == (key_file_mode(item), 0, group)
 
 
-def installed_state(item):
+def installed_state(item: Mapping[str, Any]) -> dict[str, Any]:
     """Return the installed certificate, the public key of key.pem, and whether the key files are correct."""
     folder = os.path.join(FOLDER, item["name"])
     certificate, key = (read(os.path.join(folder, name)) for name in ("cert.pem", "key.pem"))
@@ -174,7 +178,7 @@ def installed_state(item):
     }
 
 
-def write_temp_file(path, text, mode, group):
+def write_temp_file(path: str, text: str, mode: int, group: int) -> str:
     """Write a file with its final owner and mode under a temporary name, and return that name."""
     handle = os.open(path + ".new", os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
     with os.fdopen(handle, "w", encoding="utf-8") as file:
@@ -186,7 +190,7 @@ def write_temp_file(path, text, mode, group):
     return path + ".new"
 
 
-def matching_key(module, entry):
+def matching_key(module: AnsibleModule, entry: Mapping[str, Any]) -> str:
     """Return the private key of a new certificate. Fail if the certificate does not match the key."""
     key = entry["key"] or read(FRESH_KEY % entry["name"])
     if public_key_of(key) != certificate_public_key(entry["certificate"]):
@@ -194,7 +198,7 @@ def matching_key(module, entry):
     return key
 
 
-def install_all(module, wanted):
+def install_all(module: AnsibleModule, wanted: Mapping[str, Any]) -> None:
     """Install the new certificates. Check all of them before any file is replaced."""
     keys = {entry["name"]: matching_key(module, entry) for entry in module.params["install"]}
     groups = {name: group_id(module, wanted[name]["group"]) for name in keys}
@@ -203,7 +207,7 @@ def install_all(module, wanted):
         install(wanted[name], entry["certificate"], keys[name], groups[name])
 
 
-def install(item, certificate, key, group):
+def install(item: Mapping[str, Any], certificate: str, key: str, group: int) -> None:
     """Replace all files of a certificate. `group` is the ID of the group that may read the key."""
     folder, new_key_path = os.path.join(FOLDER, item["name"]), FRESH_KEY % item["name"]
     folders.create(folder)
@@ -222,7 +226,7 @@ def install(item, certificate, key, group):
         os.unlink(new_key_path)
 
 
-def install_authority(text):
+def install_authority(text: str) -> None:
     """Install the certificate of the authority. Do not rewrite an unchanged file, which would restart etcd."""
     if read(AUTHORITY) == text:
         return
@@ -232,7 +236,7 @@ def install_authority(text):
     os.rename(temp_path, AUTHORITY)
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={

@@ -49,7 +49,7 @@ PROGRAMS = "/usr/local/lib/cluster"
 STEPS = ["look", "begin", "launch", "progress", "start", "withdraw", "join", "finish_join", "trim", "accounts"]
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={

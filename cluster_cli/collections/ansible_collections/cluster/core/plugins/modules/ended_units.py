@@ -28,7 +28,7 @@ EXAMPLES = r"""
 RETURN = r"""# only the common return values"""
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={"names": {"type": "list", "elements": "str", "required": True}}, supports_check_mode=True

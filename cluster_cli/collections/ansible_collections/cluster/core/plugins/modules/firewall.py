@@ -3,6 +3,8 @@
 
 import ipaddress
 import os
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import (
@@ -107,7 +109,7 @@ RULE_OPTIONS = {
 }
 
 
-def render_table(module, text):
+def render_table(module: AnsibleModule, text: str) -> str:
     """Return a table as nft lists it, or an empty string if nft rejects the text.
 
     The table is loaded in a new network namespace, so it has no effect on the node.
@@ -117,7 +119,7 @@ def render_table(module, text):
     return firewall_rollback.normalize_listing(out) if rc == 0 else ""
 
 
-def needed_action(module):
+def needed_action(module: AnsibleModule) -> tuple[str, list[dict[str, Any]]]:
     """Return the action that is needed (none, load or remove) and the diff."""
     if module.params["state"] == "absent":
         return needed_removal_action(module)
@@ -136,7 +138,7 @@ def needed_action(module):
     return ("load" if diff else "none"), diff
 
 
-def needed_removal_action(module):
+def needed_removal_action(module: AnsibleModule) -> tuple[str, list[dict[str, Any]]]:
     """Return the action that is needed (none or remove) and the diff."""
     files = [path for path in (RULES, UNIT, DROP_IN) if os.path.exists(path)]
     diff = [part for path in files for part in make_diff(path, text_files.read(path), "")]
@@ -145,7 +147,7 @@ def needed_removal_action(module):
     return ("remove" if diff else "none"), diff
 
 
-def unit_diff(module):
+def unit_diff(module: AnsibleModule) -> list[dict[str, Any]]:
     """Return the diff of the unit that loads the rules at boot, of its drop-in, and of its state."""
     diff = []
     for path, text in ((UNIT, module.params["unit"]), (DROP_IN, DROP_IN_TEXT)):
@@ -157,26 +159,26 @@ def unit_diff(module):
     return diff
 
 
-def make_diff(name, before, after):
+def make_diff(name: str, before: str, after: str) -> list[dict[str, Any]]:
     """Return the diff for `--diff`."""
     return [{"before_header": name, "after_header": name, "before": before, "after": after}]
 
 
-def parse_address(text):
+def parse_address(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address:
     """Return an IP address. An IPv4 address that is mapped into IPv6 is returned as IPv4."""
     address = ipaddress.ip_address(text.partition("%")[0])
     return getattr(address, "ipv4_mapped", None) or address
 
 
-def covers_tcp_port(rule, port):
+def covers_tcp_port(rule: Mapping[str, Any], port: str) -> bool:
     """Return whether a rule applies to a TCP port."""
     return rule["protocol"] == "tcp" and rule["port"] <= int(port) <= (rule.get("last_port") or rule["port"])
 
 
-def rules_accept(rules, connection):
+def rules_accept(rules: Sequence[Mapping[str, Any]], connection: str) -> bool:
     """Return whether the rules accept a new connection from `connection`, a value of SSH_CONNECTION."""
-    source, _, server, port = connection.split()
-    address, server = parse_address(source), parse_address(server)
+    source, _, target, port = connection.split()
+    address, server = parse_address(source), parse_address(target)
     return address.is_loopback or any(
         covers_tcp_port(rule, port)
         and (not rule["addresses"] or str(server) in rule["addresses"])
@@ -185,7 +187,7 @@ def rules_accept(rules, connection):
     )
 
 
-def require_access(module):
+def require_access(module: AnsibleModule) -> None:
     """Fail if the rules would block new connections from the control machine."""
     connection, rules = client_connection(), module.params["rules"]
     if not connection or rules_accept(rules, connection):
@@ -198,7 +200,7 @@ def require_access(module):
     )
 
 
-def access_hint(rules, connection):
+def access_hint(rules: Sequence[Mapping[str, Any]], connection: str) -> str:
     """Return a hint on how to give the control machine access."""
     source, source_port, _, port = connection.split()
     network = ipaddress.ip_network(parse_address(source))
@@ -214,7 +216,7 @@ def access_hint(rules, connection):
     return f"add to the topology: firewall: {{operators: [{network}]}}"
 
 
-def load(module):
+def load(module: AnsibleModule) -> dict[str, str]:
     """Load the rules, and start the timer that rolls them back. Return the token and the connection."""
     require_access(module)
     with rollback_timer.locked(firewall_rollback.LOCK):
@@ -240,7 +242,7 @@ def load(module):
     return {"token": token, "caller": client_connection()}
 
 
-def confirm(module):
+def confirm(module: AnsibleModule) -> None:
     """Make the loaded rules permanent, and cancel the rollback."""
     with rollback_timer.locked(firewall_rollback.LOCK):
         if firewall_rollback.active_token() != module.params["token"]:
@@ -252,7 +254,7 @@ def confirm(module):
         firewall_rollback.cancel(module)
 
 
-def persist(module):
+def persist(module: AnsibleModule) -> None:
     """Write the rules and the unit that loads them at boot, and start the unit.
 
     On failure, this function restores the previous rules file, and the timer loads the previous rules.
@@ -276,7 +278,7 @@ def persist(module):
         module.fail_json(msg=f"{error}. The previous rules will be restored", journal=unit_log(module, SERVICE))
 
 
-def systemd_has_read_units(module):
+def systemd_has_read_units(module: AnsibleModule) -> bool:
     """Return whether systemd uses the current unit and drop-in, so that a slow daemon-reload is not needed.
 
     On a new node the result is always true, because systemd reads a unit's files when the unit is first queried.
@@ -286,7 +288,7 @@ def systemd_has_read_units(module):
     return {UNIT, DROP_IN} <= set(out.split()) and "yes" not in out.split()
 
 
-def enable_unit():
+def enable_unit() -> None:
     """Enable the unit without `systemctl enable`, which would run another daemon-reload."""
     ledger.record_file(BOOT_LINK)
     os.makedirs(os.path.dirname(BOOT_LINK), mode=0o755, exist_ok=True)
@@ -294,13 +296,13 @@ def enable_unit():
         os.symlink(UNIT, BOOT_LINK)
 
 
-def systemctl(module, *args):
+def systemctl(module: AnsibleModule, *args: str) -> str:
     """Run systemctl. Return its error, or an empty string if it succeeds."""
     rc, out, err = module.run_command(["systemctl", *args])
     return f"systemctl {' '.join(args)} failed: {(err or out).strip()}" if rc != 0 else ""
 
 
-def remove(module):
+def remove(module: AnsibleModule) -> None:
     """Remove the rules and the unit."""
     with rollback_timer.locked(firewall_rollback.LOCK):
         firewall_rollback.cancel(module)
@@ -317,7 +319,7 @@ def remove(module):
             module.fail_json(msg=f"the firewall was removed, but {error}")
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={

@@ -7,6 +7,7 @@ import re
 import shutil
 import time
 from pathlib import Path
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import umask
@@ -93,22 +94,22 @@ POLL_SECONDS = 0.5
 class Node:
     """The MariaDB server of this node."""
 
-    def __init__(self, module):
+    def __init__(self, module: AnsibleModule) -> None:
         self.module = module
         self.old_data_path = ""
 
-    def status(self):
+    def status(self) -> dict[str, str]:
         """Return the wsrep status variables, empty if the server does not respond. Fail if it denies access."""
         rc, out, err = self.module.run_command([*CLIENT, "-BNe", "SHOW STATUS LIKE 'wsrep%'"])
         if LOGIN_ERRORS.search(err):
             self.module.fail_json(msg=f"MariaDB denies root access over its socket: {err.strip()}")
         return dict(line.split("\t", 1) for line in out.splitlines() if "\t" in line) if rc == 0 else {}
 
-    def active_state(self):
+    def active_state(self) -> str:
         """Return the state of the unit, as `systemctl is-active` prints it."""
         return unit_state(self.module, UNIT, "ActiveState")["ActiveState"]
 
-    def read_state(self):
+    def read_state(self) -> dict[str, Any]:
         """Return the state of the node. In check mode, STATE_PROGRAM might not be installed yet."""
         if self.module.check_mode and not os.path.exists(STATE_PROGRAM):
             return {"running": False}
@@ -122,7 +123,7 @@ class Node:
             self.continue_gtid_numbering()  # in case the run that started the group was interrupted
         return state
 
-    def is_last_of_another_group(self):
+    def is_last_of_another_group(self) -> bool:
         """Return whether the server is the only member of a group whose name differs from the option `name`.
 
         Fail if the server is in such a group together with other members.
@@ -137,7 +138,7 @@ class Node:
             )
         return True
 
-    def start(self, bootstrap):
+    def start(self, bootstrap: bool) -> bool:
         """Start the server. Return whether it synchronizes with the group before the timeout.
 
         With `bootstrap`, the server starts a new group instead of joining one.
@@ -162,7 +163,7 @@ class Node:
         self.continue_gtid_numbering()
         return self.wait()
 
-    def continue_gtid_numbering(self):
+    def continue_gtid_numbering(self) -> None:
         """If this node has just started the group, make it continue the group's GTID numbering.
 
         This node and the nodes that join later then give each transaction the same GTID.
@@ -175,7 +176,7 @@ class Node:
             self.fail(f"the server started the group, but cannot continue its GTIDs: {err.strip()[-600:]}")
         PENDING_NUMBERING.unlink()
 
-    def wait(self):
+    def wait(self) -> bool:
         """Wait until the server is synchronized. Return False if `timeout` or `until_accepted` ends the wait."""
         deadline = time.monotonic() + self.module.params["timeout"]
         while time.monotonic() < deadline:
@@ -190,15 +191,15 @@ class Node:
             time.sleep(POLL_SECONDS)
         return False
 
-    def restart_count(self):
+    def restart_count(self) -> int:
         """Return how often systemd restarted the server automatically since it was last started."""
         return unit_state(self.module, UNIT, "Service.NRestarts")["NRestarts"] or 0
 
-    def is_receiving(self):
+    def is_receiving(self) -> bool:
         """Return whether a state transfer to this node is running. If so, the group has accepted the node."""
         return self.module.run_command(["pgrep", "--full", "wsrep_sst_mariabackup"])[0] == 0
 
-    def allow_bootstrap(self):
+    def allow_bootstrap(self) -> None:
         """Allow this node to start a new group. The action plugin has already compared all nodes."""
         if os.path.exists(VIEW_FILE):
             os.unlink(VIEW_FILE)
@@ -210,7 +211,7 @@ class Node:
                 handle.seek(0)
                 handle.write(re.sub(r"(safe_to_bootstrap: *)\d", r"\g<1>1", text))
 
-    def create_data_directory(self, initialize):
+    def create_data_directory(self, initialize: bool) -> None:
         """Create the data directory if it does not exist. With `initialize`, also create the system tables."""
         if not os.path.isdir(DATA):
             os.mkdir(DATA, 0o755)
@@ -221,7 +222,7 @@ class Node:
             if rc != 0:
                 self.module.fail_json(msg=f"cannot create the data directory: {(err or out).strip()[-600:]}")
 
-    def stop(self):
+    def stop(self) -> None:
         """Stop a server that runs without a group.
 
         SHUTDOWN is sent first, because flushing the data can exceed systemd's stop timeout.
@@ -233,7 +234,7 @@ class Node:
         if rc != 0:
             self.fail(f"cannot stop the server: {(err or out).strip()}")
 
-    def kill(self):
+    def kill(self) -> None:
         """Kill a server that is waiting for its group. Such a server accepts no commands.
 
         A server that is still in crash recovery is not killed. This method waits for the recovery to finish, and
@@ -256,7 +257,7 @@ class Node:
         if old_data_path := self.module.params["back"]:
             restore_data(old_data_path)
 
-    def disable_galera(self):
+    def disable_galera(self) -> None:
         """Turn Galera off for all later starts of the server, so that a state transfer cannot replace its data."""
         if os.path.exists(VIEW_FILE):
             os.unlink(VIEW_FILE)  # otherwise the split-brain check (galera-second-group) could block the start
@@ -264,7 +265,7 @@ class Node:
             handle.write("# Written by cluster. This server has databases that its group does not have.\n")
             handle.write("[mariadbd]\nwsrep_on = OFF\n")
 
-    def fail(self, reason):
+    def fail(self, reason: str) -> None:
         """Fail with the errors from the server's journal. If the server logged none, use those of its unit."""
         rc, out, err = self.module.run_command(["journalctl", "-u", UNIT, "-n", "400", "--no-pager", "-o", "cat"])
         lines = out.strip().splitlines()
@@ -275,14 +276,14 @@ class Node:
         self.module.fail_json(msg=f"{reason}{note}", journal=errors, aside=self.old_data_path)
 
 
-def is_group_port_open():
+def is_group_port_open() -> bool:
     """Return whether a server listens on the port of the group (proc_pid_net(5): 0A is LISTEN)."""
     with open("/proc/net/tcp", encoding="ascii") as handle:
         rows = [line.split() for line in handle]
     return any(row[1].endswith(GROUP_PORT) and row[3] == "0A" for row in rows)
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={

@@ -7,6 +7,8 @@ import shutil
 import tempfile
 import time
 import uuid
+from collections.abc import Callable
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import umask
@@ -108,15 +110,15 @@ ALTER USER 'root'@'localhost' IDENTIFIED WITH 'auth_socket';
 class Node:
     """The MySQL server of this node."""
 
-    def __init__(self, module):
+    def __init__(self, module: AnsibleModule) -> None:
         self.module, self.params, self.server = module, module.params, Server(module)
         self.changed = False
 
-    def systemctl(self, *command):
+    def systemctl(self, *command: str) -> str:
         """Run systemctl and return its output."""
         return self.module.run_command(["systemctl", *command])[1].strip()
 
-    def read_state(self):
+    def read_state(self) -> dict[str, Any]:
         """Return the state of the node. Start the server if it is stopped, except in check mode."""
         if not self.module.check_mode:
             self.ensure_running()
@@ -130,20 +132,20 @@ class Node:
         state_and_data = {"state": state, "members": members, "has": gtids}
         return {**state_and_data, "new": self.is_new(gtids), "foreign": foreign}
 
-    def transactions(self):
+    def transactions(self) -> str:
         """Return the GTID set of all transactions that the node executed or received."""
         return ", ".join(row[0].rstrip(",") for row in self.server.query(TRANSACTIONS_QUERY) if row and row[0])
 
-    def is_new(self, gtids):
+    def is_new(self, gtids: str) -> bool:
         """Return whether the node has no user data and has never been in this group."""
         schemas = {row[0] for row in self.server.query("SHOW DATABASES")}
         return schemas <= set(SYSTEM_SCHEMAS) and not self.was_member(gtids)
 
-    def has_foreign_data(self, gtids):
+    def has_foreign_data(self, gtids: str) -> bool:
         """Return whether the node has user data and has never been in this group."""
         return not self.was_member(gtids) and not self.is_new(gtids)
 
-    def was_member(self, gtids):
+    def was_member(self, gtids: str) -> bool:
         """Return whether the node was in this group.
 
         It was if it has transactions of the group. If the database has two sites, data that either site wrote
@@ -151,11 +153,11 @@ class Node:
         """
         return self.params["group"] in gtids or self.has_site_history()
 
-    def has_site_history(self):
+    def has_site_history(self) -> bool:
         """Return whether the database has two sites, and this node's data was written by one of the sites."""
         return bool(self.params["site"] and self.server.query("SHOW TABLES IN mysql LIKE 'cluster\\_site'"))
 
-    def is_managed_by_sites(self):
+    def is_managed_by_sites(self) -> bool:
         """Return whether the service of the role `sites` is responsible for making the primary writable.
 
         The result is false for an existing database that is getting a second site. Such a database must stay
@@ -170,7 +172,7 @@ class Node:
         is_installed = any(self.params["site"] in (pair["name"], pair["second"]) for pair in pairs)
         return is_installed or self.has_site_history() or not self.server.query(ANY_TABLE_QUERY)
 
-    def ensure_running(self):
+    def ensure_running(self) -> None:
         """Start the server if it is stopped. Restart it if its configuration changed and it is in no group."""
         if self.systemctl("is-enabled", UNIT) == "masked":
             self.module.fail_json(msg=f"{UNIT} is masked, because a restore is in progress: {RESTORE_HINT}")
@@ -191,7 +193,7 @@ class Node:
             self.systemctl("start", self.params["join"])
         self.wait("the server to respond", lambda: self.server.try_query("SELECT 1") is not None)
 
-    def initialize(self):
+    def initialize(self) -> None:
         """Create the system tables in an empty data directory."""
         folder = tempfile.mkdtemp()
         try:
@@ -208,35 +210,35 @@ class Node:
             self.module.fail_json(msg=f"cannot create the data directory: {(err or out).strip()[-600:]}")
         self.changed = True
 
-    def shut_down(self):
+    def shut_down(self) -> None:
         """Shut the server down with SQL, because flushing its data can exceed systemd's stop timeout."""
         self.server.query("SHUTDOWN")
         while self.systemctl("is-active", UNIT) in ("active", "deactivating"):
             time.sleep(POLL_SECONDS)
 
-    def is_outdated(self):
+    def is_outdated(self) -> bool:
         """Return whether the configuration changed after the server began to start."""
         started = start_time(unit_state(self.module, UNIT, START_PROPERTY))
         files = [path for path in self.params["config"] if os.path.exists(path)]
         return max((os.stat(path).st_ctime for path in files), default=0) >= started
 
-    def is_member(self):
+    def is_member(self) -> bool:
         """Return whether the node is in a group or is joining one."""
         rows = self.server.try_query(MEMBERS_QUERY) or []
         return any(row[0] == "1" and row[1] in MEMBER_STATES for row in rows)
 
-    def control_server(self, verb):
+    def control_server(self, verb: str) -> None:
         """Run a systemctl command for the server. Fail the task on an error."""
         rc, out, err = self.module.run_command(["systemctl", verb, UNIT])
         if rc != 0:
             self.fail(f"systemctl {verb} {UNIT} failed: {(err or out).strip()}")
         self.changed = True
 
-    def ensure_account(self, state):
+    def ensure_account(self, state: str) -> None:
         """Create the account that nodes use for recovery, and configure this node to use it."""
         self.changed |= RecoveryAccount(self.module, self.server).ensure(is_member=state in MEMBER_STATES)
 
-    def ensure_seeds(self):
+    def ensure_seeds(self) -> None:
         """Tell the running server which members to contact the next time that it joins the group."""
         seeds = self.params["seeds"]
         if seeds and self.server.query("SELECT @@GLOBAL.group_replication_group_seeds") != [[seeds]]:
@@ -244,7 +246,7 @@ class Node:
             if not self.module.check_mode:
                 self.server.query(f"SET GLOBAL group_replication_group_seeds = {quote_string(seeds)}")
 
-    def bootstrap(self):
+    def bootstrap(self) -> None:
         """Start the group on this node. The action plugin has already compared all nodes.
 
         Clients are rejected (offline_mode) until the group is ready, because MySQL 9.7.4 was seen to hang on
@@ -267,7 +269,7 @@ class Node:
         if managed_by_sites and not self.has_site_history():
             self.server.query("SET GLOBAL super_read_only = OFF")  # root must create the accounts of a new site
 
-    def join(self):
+    def join(self) -> None:
         """Start the unit that joins the group, and wait until the node is synchronized.
 
         The unit needs the account, so the account is created first.
@@ -280,18 +282,18 @@ class Node:
         self.systemctl("restart", self.params["join"])
         self.wait("the node to synchronize", self.is_online)
 
-    def leave(self):
+    def leave(self) -> None:
         """Leave a group that lost its majority."""
         if self.server.query(MEMBERS_QUERY)[0][1:2] != ["OFFLINE"]:
             self.server.query("STOP GROUP_REPLICATION")
 
-    def discard_own_transactions(self):
+    def discard_own_transactions(self) -> None:
         """Delete the GTIDs of a node that has no user data, because the group would otherwise reject the node."""
         gtids = self.transactions()
         if gtids and self.is_new(gtids) and not self.is_member():
             self.server.query("RESET BINARY LOGS AND GTIDS")
 
-    def add_purged_transactions(self):
+    def add_purged_transactions(self) -> None:
         """Make sure that joining nodes also receive the data that existed before the group was created.
 
         Rows that were written without GTIDs belong to no transaction, so a joining node would seem to lack nothing
@@ -305,17 +307,17 @@ class Node:
         if data_uuid not in gtids and self.has_foreign_data(gtids):
             self.server.query(f"SET GLOBAL super_read_only = OFF; SET GLOBAL gtid_purged = '+{data_uuid}:1-2'")
 
-    def is_online(self):
+    def is_online(self) -> bool:
         """Return whether the node is a member of its group and is synchronized."""
         rows = self.server.try_query(MEMBERS_QUERY) or []
         return any(row[:2] == ["1", "ONLINE"] for row in rows)
 
-    def is_primary(self):
+    def is_primary(self) -> bool:
         """Return whether the node accepts writes, or is a primary that is kept read-only on purpose (fenced)."""
         rows = self.server.try_query(MEMBERS_QUERY) or []
         return ["1", "ONLINE", "PRIMARY"] in rows and ["0"] in (self.server.try_query(READ_ONLY_QUERY) or [])
 
-    def wait(self, description, condition):
+    def wait(self, description: str, condition: Callable[[], bool]) -> None:
         """Wait until the condition is true. Fail if the timeout expires or the server fails."""
         deadline = time.monotonic() + self.params["timeout"]
         while not condition():
@@ -325,13 +327,13 @@ class Node:
                 self.fail(f"timeout after {self.params['timeout']} s while waiting for {description}")
             time.sleep(POLL_SECONDS)
 
-    def fail(self, reason):
+    def fail(self, reason: str) -> None:
         """Fail with the logs of the server and of the unit that joins the group."""
         log = "\n".join(unit_log(self.module, unit) for unit in (UNIT, self.params["join"]))
         self.module.fail_json(msg=reason, journal=log.strip())
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={

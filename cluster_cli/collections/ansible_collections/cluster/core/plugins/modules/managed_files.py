@@ -7,6 +7,8 @@ import hashlib
 import os
 import shlex
 import tempfile
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import (
@@ -102,7 +104,7 @@ comments_only:
 # The module does not start this `validate` command, but does the same check itself. Starting a process would take
 # 50 ms per file.
 PYTHON_VALIDATOR = "python3 -m py_compile %s"
-FILE_OPTIONS = {
+FILE_OPTIONS: dict[str, dict[str, Any]] = {
     "path": {"type": "path", "required": True},
     "content": {"type": "str", "default": ""},
     "owner": {"type": "str", "default": "root"},
@@ -117,7 +119,7 @@ FILE_OPTIONS = {
 }
 
 
-def read(path):
+def read(path: str) -> str | None:
     """Return the text of a file, or None if it does not exist."""
     try:
         with open(path, encoding="utf-8", errors="surrogateescape", newline="") as handle:
@@ -126,26 +128,26 @@ def read(path):
         return None
 
 
-def wanted_text(item):
+def wanted_text(item: Mapping[str, Any]) -> str:
     """Return the wanted text of a file. Bytes that are not UTF-8 are preserved (PEP 383)."""
     if item["encoding"] == "text":
         return item["content"]
     return base64.b64decode(item["content"]).decode("utf-8", "surrogateescape")
 
 
-def digest(item):
+def digest(item: Mapping[str, Any]) -> str | None:
     """Return the SHA-256 digest of the wanted content, or None for a file that must not exist."""
     if item["state"] == "absent":
         return None
     return hashlib.sha256(wanted_text(item).encode("utf-8", "surrogateescape")).hexdigest()
 
 
-def file_attributes(module, item, path):
+def file_attributes(module: AnsibleModule, item: Mapping[str, Any], path: str) -> dict[str, Any]:
     """Return the owner and mode of a file in the format that Ansible expects."""
     return module.load_file_common_arguments({**item, "attributes": None}, path=path)
 
 
-def stage(module, item):
+def stage(module: AnsibleModule, item: Mapping[str, Any]) -> str:
     """Write the new text to a temporary file in the same directory and check it. Return the temporary path."""
     if not os.path.isfile(item["folder"] or ""):
         folders.create(os.path.dirname(item["path"]))
@@ -164,7 +166,7 @@ def stage(module, item):
     return staged
 
 
-def validate_file(module, item, staged):
+def validate_file(module: AnsibleModule, item: Mapping[str, Any], staged: str) -> None:
     """Run the `validate` command of the file. Fail with its output if it rejects the file."""
     if not item["validate"]:
         return
@@ -179,7 +181,7 @@ def validate_file(module, item, staged):
         )
 
 
-def compile_python(item):
+def compile_python(item: Mapping[str, Any]) -> tuple[int, str, str]:
     """Compile the text as Python. Return the exit code, output and errors as py_compile would."""
     try:
         compile(wanted_text(item), item["path"], "exec", dont_inherit=True)
@@ -188,7 +190,7 @@ def compile_python(item):
     return 0, "", ""
 
 
-def replace(module, item, staged):
+def replace(module: AnsibleModule, item: Mapping[str, Any], staged: str) -> None:
     """Rename the temporary file to its target. If the target is a mount point, write to it instead."""
     folders.remove_empty(item["path"])
     folders.create(os.path.dirname(item["path"]))
@@ -203,7 +205,7 @@ def replace(module, item, staged):
         module.set_fs_attributes_if_different(file_attributes(module, item, item["path"]), changed=False)
 
 
-def make_diff(item, before):
+def make_diff(item: Mapping[str, Any], before: str | None) -> dict[str, Any]:
     """Return the diff for `--diff`."""
     after = wanted_text(item) if item["state"] == "present" else ""
     if item["secret"]:
@@ -218,14 +220,14 @@ def make_diff(item, before):
     }
 
 
-def find_unlisted(files):
+def find_unlisted(files: Sequence[Mapping[str, Any]]) -> Iterator[dict[str, Any]]:
     """Yield an item with the state "absent" for each file that is below a `folder` but not in `files`."""
     listed = {item["path"] for item in files}
     for folder in sorted({item["folder"] for item in files if item["folder"]}):
         yield from (absent(path, folder) for path in folders.files_below(folder) if path not in listed)
 
 
-def find_other_forms(module, files):
+def find_other_forms(module: AnsibleModule, files: Sequence[Mapping[str, Any]]) -> Iterator[dict[str, Any]]:
     """Yield the files to remove because a file becomes a directory, or a directory becomes a file."""
     for folder in sorted({item["folder"] for item in files if item["folder"]}):
         if os.path.isfile(folder):
@@ -240,13 +242,13 @@ def find_other_forms(module, files):
         yield from ({**absent(name, path), "in_the_way": True} for name in contents)
 
 
-def absent(path, folder):
+def absent(path: str, folder: str) -> dict[str, Any]:
     """Return the item that removes a file from a `folder`."""
     defaults = {key: option.get("default") for key, option in FILE_OPTIONS.items()}
     return {**defaults, "path": path, "folder": folder, "state": "absent"}
 
 
-def exclude_user_files(module):
+def exclude_user_files(module: AnsibleModule) -> list[dict[str, Any]]:
     """Return the files to manage: all except placeholders that the user has replaced."""
     files = module.params["files"]
     marks = {item["path"]: item["placeholder"] for item in files if item["placeholder"]}
@@ -257,13 +259,13 @@ def exclude_user_files(module):
     return [item for item in files if item["path"] not in replaced]
 
 
-def all_items(module):
+def all_items(module: AnsibleModule) -> list[dict[str, Any]]:
     """Return the files to manage, and the files that must be removed for them."""
     files = exclude_user_files(module)
     return [*files, *find_unlisted(module.params["files"]), *find_other_forms(module, files)]
 
 
-def find_changes(module):
+def find_changes(module: AnsibleModule) -> Iterator[tuple[dict[str, Any], str | None]]:
     """Yield (item, current text) for each file that has to be written or removed."""
     for item in module.params["files"]:
         if item["state"] == "kept":
@@ -274,7 +276,7 @@ def find_changes(module):
             yield item, before
 
 
-def find_comment_changes(changes):
+def find_comment_changes(changes: Iterable[tuple[dict[str, Any], str | None]]) -> dict[str, dict[str, Any]]:
     """Return the unit files in which only the comments change, each with its version before the change."""
     return {
         item["path"]: unit_comments.version_of_settings(item["path"])
@@ -284,7 +286,7 @@ def find_comment_changes(changes):
     }
 
 
-def record_comment_changes(module, versions):
+def record_comment_changes(module: AnsibleModule, versions: Mapping[str, dict[str, Any]]) -> None:
     """Record that the services of these unit files need no restart, and make systemd read the files."""
     for path, version in versions.items():
         unit_comments.save_version(path, version)
@@ -292,7 +294,7 @@ def record_comment_changes(module, versions):
         module.run_command(["systemctl", "daemon-reload"])
 
 
-def apply(module):
+def apply(module: AnsibleModule) -> dict[str, Any]:
     """Bring the files into the wanted state, except in check mode. Return the result of the task."""
     changes = list(find_changes(module))
     changed = [item["path"] for item, before in changes]
@@ -332,7 +334,7 @@ def apply(module):
     return {"changed": bool(changed), "paths": changed, "comments_only": list(comment_changes), "diff": diff}
 
 
-def look(module):
+def look(module: AnsibleModule) -> dict[str, Any]:
     """Return the changes without making them. If there are none, record the files as usual."""
     check_mode, module.check_mode = module.check_mode, True
     result = apply(module)
@@ -340,7 +342,7 @@ def look(module):
     return result if result["changed"] or check_mode else apply(module)
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={

@@ -6,7 +6,9 @@ import json
 import os
 import re
 import time
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import umask
@@ -67,7 +69,7 @@ SEMI_SYNC_QUERY = """SELECT @@rpl_semi_sync_master_enabled, VARIABLE_VALUE FROM 
   WHERE VARIABLE_NAME = 'RPL_SEMI_SYNC_MASTER_CLIENTS'"""
 
 
-def native_hash(password):
+def native_hash(password: str) -> str:
     """Return the hash that mysql_native_password stores for a password."""
     return "*" + hashlib.sha1(hashlib.sha1(password.encode()).digest()).hexdigest().upper()
 
@@ -75,10 +77,10 @@ def native_hash(password):
 class Server:
     """The MariaDB server of this node."""
 
-    def __init__(self, module):
+    def __init__(self, module: AnsibleModule) -> None:
         self.module = module
 
-    def query(self, sql):
+    def query(self, sql: str) -> list[list[str]]:
         """Run SQL and return the rows as lists of strings. Fail the task if the server returns an error."""
         client = ["mariadb", "--no-defaults", "--skip-ssl", "--init-command=SET sql_mode=''", "-BN", "--raw"]
         rc, out, err = self.module.run_command(client, data=sql)
@@ -86,25 +88,25 @@ class Server:
             self.module.fail_json(msg=f"MariaDB returned an error: {err.strip()}")
         return [line.split("\t") for line in out.splitlines()]
 
-    def schemas(self):
+    def schemas(self) -> set[str]:
         return {row[0] for row in self.query("SHOW DATABASES")}
 
-    def accounts(self):
+    def accounts(self) -> set[tuple[str, str]]:
         """Return the name and host of all accounts."""
         return {(row[0], row[1]) for row in self.query("SELECT user, host FROM mysql.global_priv")}
 
-    def describe(self, name):
+    def describe(self, name: str) -> tuple[str, list[str]]:
         """Return the output of SHOW CREATE USER and the rows of SHOW GRANTS for an account."""
         definition = self.query(f"SHOW CREATE USER `{name}`@`%`")[0][0]
         return definition, [row[0] for row in self.query(f"SHOW GRANTS FOR `{name}`@`%`")]
 
 
-def authentication_clause(hashes):
+def authentication_clause(hashes: Iterable[str]) -> str:
     """Return the authentication clause that accepts any of these passwords."""
     return " OR ".join(f"mysql_native_password USING '{digest}'" for digest in hashes)
 
 
-def has_wanted_authentication(definition, passwords):
+def has_wanted_authentication(definition: str, passwords: Sequence[str]) -> bool:
     """Return whether an account requires TLS, is not locked, and accepts exactly these passwords.
 
     `definition` is the output of SHOW CREATE USER.
@@ -117,7 +119,7 @@ def has_wanted_authentication(definition, passwords):
     )
 
 
-def privileges_of(account):
+def privileges_of(account: Mapping[str, Any]) -> dict[str, set[str]]:
     """Return the privileges of an account, by the object they apply to."""
     return (
         {"*.*": {REPLICATION_PRIVILEGE}}
@@ -126,7 +128,7 @@ def privileges_of(account):
     )
 
 
-def monitoring_statements(server, accounts, name):
+def monitoring_statements(server: Server, accounts: Collection[tuple[str, str]], name: str) -> Iterator[str]:
     """Yield the statements that create the monitoring account and grant its privileges."""
     account_name, is_new = f"`{name}`@localhost", (name, "localhost") not in accounts
     if is_new:
@@ -136,7 +138,9 @@ def monitoring_statements(server, accounts, name):
         yield f"GRANT {', '.join(MONITORING_PRIVILEGES)} ON *.* TO {account_name}"
 
 
-def needed_statements(server, wanted_schemas, wanted_accounts, watcher=""):
+def needed_statements(
+    server: Server, wanted_schemas: Sequence[str], wanted_accounts: Sequence[Mapping[str, Any]], watcher: str = ""
+) -> Iterator[str]:
     """Yield the statements that bring schemas and accounts to the wanted state."""
     schemas, accounts = server.schemas(), server.accounts()
     yield from (f"CREATE SCHEMA `{name}` CHARACTER SET utf8mb4" for name in wanted_schemas if name not in schemas)
@@ -161,7 +165,7 @@ def needed_statements(server, wanted_schemas, wanted_accounts, watcher=""):
         yield from privilege_statements(account_name, grants, privileges_of(account))
 
 
-def require_acknowledgement(module, server):
+def require_acknowledgement(module: AnsibleModule, server: Server) -> None:
     """Fail if no replica acknowledges writes, because each statement would then wait forever."""
     deadline = time.monotonic() + REPLICA_SECONDS
     while server.query(SEMI_SYNC_QUERY) == [["1", "0"]]:
@@ -173,7 +177,7 @@ def require_acknowledgement(module, server):
         time.sleep(1)
 
 
-def follows_other_site(server, site):
+def follows_other_site(server: Server, site: str) -> bool:
     """Return whether the other site is the active one, or wrote the data last (see cluster_node/sites)."""
     if not site:
         return False
@@ -186,7 +190,7 @@ def follows_other_site(server, site):
     return bool(has_table) and server.query("SELECT site FROM mysql.cluster_site") not in ([], [[site]])
 
 
-def main():
+def main() -> None:
     umask.reset()
     passwords = {"type": "list", "elements": "str", "default": [], "no_log": True}
     arguments = {**ARGUMENTS, "replication_passwords": passwords, "site": {"type": "str", "default": ""}}

@@ -2,6 +2,7 @@
 """Mask and stop systemd units."""
 
 import os
+from collections.abc import Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import umask
@@ -30,7 +31,7 @@ FOLDER = "/etc/systemd/system"
 STOPPED_STATES = ("inactive", "failed")
 
 
-def needed_calls(module, names):
+def needed_calls(module: AnsibleModule, names: Sequence[str]) -> list[list[str]]:
     """Return the calls of systemctl that leave these units masked and stopped."""
     unmasked = [name for name in names if os.path.realpath(f"{FOLDER}/{name}") != os.devnull]
     states = {name: unit_state(module, name, "ActiveState")["ActiveState"] for name in names}
@@ -38,7 +39,7 @@ def needed_calls(module, names):
     return [[verb, *units] for verb, units in (("mask", unmasked), ("stop", running)) if units]
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={"names": {"type": "list", "elements": "str", "required": True}}, supports_check_mode=True

@@ -1,6 +1,9 @@
 #!/usr/bin/python
 """Manage the schemas and accounts of a MySQL server, as root over its socket."""
 
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any
+
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import umask
 from ansible_collections.cluster.core.plugins.module_utils.database_accounts import (
@@ -57,20 +60,21 @@ BACKUP_PRIVILEGES = [
     (("BACKUP_ADMIN",), "*.*"),
 ]
 TEST_TABLES_QUERY = "SELECT 1 FROM information_schema.tables WHERE table_schema = 'test' LIMIT 1"
+Accounts = dict[tuple[str, str], tuple[bool, bool, str]]
 
 
-def existing_accounts(server):
+def existing_accounts(server: Server) -> Accounts:
     """Return all accounts: (name, host) -> (requires TLS, is locked, authentication plugin)."""
     rows = server.query("SELECT user, host, ssl_type <> '', account_locked = 'Y', plugin FROM mysql.user")
     return {(row[0], row[1]): (row[2] == "1", row[3] == "1", row[4]) for row in rows}
 
 
-def show_grants(server, account_name):
+def show_grants(server: Server, account_name: str) -> list[str]:
     """Return the rows of SHOW GRANTS."""
     return [row[0] for row in server.query(f"SHOW GRANTS FOR {account_name}")]
 
 
-def account_statements(server, accounts, account):
+def account_statements(server: Server, accounts: Accounts, account: Mapping[str, Any]) -> Iterator[str]:
     """Yield the statements that bring the account of an application to the wanted state."""
     name, account_name = account["name"], f"`{account['name']}`@`%`"
     tls, locked, plugin = accounts.get((name, "%"), (False, False, ""))
@@ -87,7 +91,9 @@ def account_statements(server, accounts, account):
     )
 
 
-def system_account_statements(server, accounts, name, wanted):
+def system_account_statements(
+    server: Server, accounts: Accounts, name: str, wanted: Sequence[tuple[Collection[str], str]]
+) -> Iterator[str]:
     """Yield the statements that create a system account and grant these privileges. No privilege is revoked."""
     account_name, is_new = f"`{name}`@`localhost`", (name, "localhost") not in accounts
     if is_new:
@@ -99,7 +105,9 @@ def system_account_statements(server, accounts, name, wanted):
         )
 
 
-def needed_statements(server, wanted_schemas, wanted_accounts, watcher=""):
+def needed_statements(
+    server: Server, wanted_schemas: Sequence[str], wanted_accounts: Sequence[Mapping[str, Any]], watcher: str = ""
+) -> Iterator[str]:
     """Yield the statements that bring schemas and accounts to the wanted state."""
     schemas, accounts = {row[0] for row in server.query("SHOW DATABASES")}, existing_accounts(server)
     yield from (f"CREATE SCHEMA `{name}` CHARACTER SET utf8mb4" for name in wanted_schemas if name not in schemas)
@@ -120,7 +128,7 @@ def needed_statements(server, wanted_schemas, wanted_accounts, watcher=""):
         yield from account_statements(server, accounts, account)
 
 
-def require_acknowledgement(module, server):
+def require_acknowledgement(module: AnsibleModule, server: Server) -> None:
     """Fail if no replica acknowledges writes, because changing an account would then hang and block logins."""
     semi_sync = server.query("SHOW GLOBAL VARIABLES LIKE 'rpl\\_semi\\_sync\\_source\\_enabled'")
     clients = server.query("SHOW GLOBAL STATUS LIKE 'rpl\\_semi\\_sync\\_source\\_clients'")
@@ -131,7 +139,7 @@ def require_acknowledgement(module, server):
         )
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     server = Server(module)

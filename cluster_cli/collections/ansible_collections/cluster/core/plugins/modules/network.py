@@ -3,6 +3,8 @@
 
 import os
 import time
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import (
@@ -114,13 +116,13 @@ CONFIG_HINTS = {
 }
 
 
-def wanted_files(module, managers):
+def wanted_files(module: AnsibleModule, managers: Mapping[str, str]) -> dict[str, str | None]:
     """Return the files that have to change: new text by path, None for a file to remove."""
     folder = network_change.NETWORKD
     wanted = {os.path.join(folder, name): text for name, text in module.params["files"].items()}
     existing = os.listdir(folder) if os.path.isdir(folder) else []
     stale = [os.path.join(folder, name) for name in existing if network_change.CLUSTER_FILES.fullmatch(name)]
-    changes = {path: None for path in sorted(stale) if path not in wanted}
+    changes: dict[str, str | None] = {path: None for path in sorted(stale) if path not in wanted}
     changes |= {path: text for path, text in wanted.items() if interfaces.read(path) != text}
     names = [name for name, manager in managers.items() if manager == "ifupdown"]
     for path in interface_managers.ifupdown_files() if names else ():
@@ -137,7 +139,7 @@ def wanted_files(module, managers):
     return changes
 
 
-def find_problems(module, managers):
+def find_problems(module: AnsibleModule, managers: Mapping[str, str]) -> Iterator[str]:
     """Yield a sentence for each problem that prevents the change."""
     if not module.get_bin_path("networkctl"):
         yield "systemd-networkd is not installed on this node. Install the package systemd or systemd-networkd."
@@ -156,7 +158,7 @@ def find_problems(module, managers):
     yield from address_problems(module)
 
 
-def address_problems(module):
+def address_problems(module: AnsibleModule) -> Iterator[str]:
     """Yield a problem if the node would lose the address that the control machine connects to."""
     connection = client_connection()
     server_address = connection.split()[2] if connection else ""
@@ -176,7 +178,7 @@ def address_problems(module):
             )
 
 
-def misconfigured_interfaces(module):
+def misconfigured_interfaces(module: AnsibleModule) -> dict[str, str]:
     """Return the interfaces that are not in the wanted state, each with the reason."""
     addresses, current_routes, reasons = interfaces.addresses(), interfaces.current_routes(), {}
     for row in module.params["interfaces"]:
@@ -195,12 +197,12 @@ def misconfigured_interfaces(module):
     return reasons
 
 
-def wanted_routes(row):
+def wanted_routes(row: Mapping[str, Any]) -> list[tuple[str, str]]:
     """Return the routes of an interface as (network, router). As in ip(8), a host route has no `/32`."""
     return [(route["to"].removesuffix("/32"), route["via"]) for route in row["routes"]]
 
 
-def needed_action(module):
+def needed_action(module: AnsibleModule) -> tuple[str, list[dict[str, Any]]]:
     """Return the action that is needed (none or load) and the diff."""
     if not module.check_mode:
         network_rollback.finish_pending_rollback(module, module.params["rollback"])
@@ -214,7 +216,7 @@ def needed_action(module):
     return "none" if ready else "load", diff
 
 
-def load(module):
+def load(module: AnsibleModule) -> dict[str, str]:
     """Start the change and its rollback timer. Return the token and the connection."""
     managers = interface_managers.find_managers([row["name"] for row in module.params["interfaces"]])
     if errors := list(find_problems(module, managers)):
@@ -234,7 +236,7 @@ def load(module):
     return {"token": token, "caller": client_connection()}
 
 
-def confirm(module):
+def confirm(module: AnsibleModule) -> None:
     """Keep the change if all interfaces are in the wanted state. Otherwise roll it back now."""
     token = module.params["token"]
     fail_if_rolled_back(module, token)
@@ -252,7 +254,7 @@ def confirm(module):
     module.fail_json(msg=f"the new interfaces do not work, so the previous ones were restored: {reason}")
 
 
-def fail_if_rolled_back(module, token):
+def fail_if_rolled_back(module: AnsibleModule, token: str) -> None:
     """Fail if the change was already rolled back."""
     if network_rollback.active_token() != token:
         module.fail_json(
@@ -261,7 +263,7 @@ def fail_if_rolled_back(module, token):
         )
 
 
-def failure_reason(module, token):
+def failure_reason(module: AnsibleModule, token: str) -> str:
     """Wait for the interfaces. Return why the change failed, or an empty string if it succeeded.
 
     This function returns before the rollback timer expires.
@@ -283,7 +285,7 @@ def failure_reason(module, token):
         time.sleep(0.3)
 
 
-def networkd_errors(module):
+def networkd_errors(module: AnsibleModule) -> str:
     """Return warnings and errors that systemd-networkd logged about the new files."""
     since = f"@{int(os.stat(network_change.APPLY_SCRIPT).st_mtime)}"
     rc, out, err = module.run_command(
@@ -296,7 +298,7 @@ def networkd_errors(module):
     )
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={

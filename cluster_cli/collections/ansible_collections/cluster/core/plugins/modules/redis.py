@@ -40,7 +40,7 @@ answer: {description: Result of the step., type: dict, returned: always}
 PROGRAM = "/usr/local/lib/cluster/redis"
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={

@@ -48,7 +48,7 @@ PROGRAM = "/usr/local/lib/cluster/replication"
 READ_ONLY_STEPS = ("look", "progress", "healthy")
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={

@@ -3,6 +3,8 @@
 
 import json
 import os
+from collections.abc import Mapping
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import umask
@@ -40,14 +42,14 @@ pending: {description: Settings that wait for a restart., type: list, elements: 
 """
 
 
-def save_pending(path, settings):
+def save_pending(path: str, settings: Mapping[str, Any]) -> None:
     """Write the settings that wait for a restart to a file."""
     os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
     with open(path, "w", encoding="utf-8") as handle:
         json.dump(settings, handle)
 
 
-def main():
+def main() -> None:
     umask.reset()
     extra_arguments = {"pending": {"type": "path", "required": True}, "time_zone": {"type": "str", "default": ""}}
     module = AnsibleModule(argument_spec={**ARGUMENTS, **extra_arguments}, supports_check_mode=True)

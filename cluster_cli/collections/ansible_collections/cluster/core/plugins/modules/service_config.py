@@ -4,6 +4,8 @@
 import json
 import os
 import time
+from collections.abc import Collection
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import ledger, previous_files, service_health, umask
@@ -161,7 +163,7 @@ PROPERTIES = (
 class Service:
     """A systemd unit, and the record of the configuration that it uses."""
 
-    def __init__(self, module):
+    def __init__(self, module: AnsibleModule) -> None:
         self.module, self.params = module, module.params
         self.name = self.params["service"]
         self.record_path = os.path.join(RECORDS, f"{self.name}.json")
@@ -169,22 +171,22 @@ class Service:
         self.note = ""
         self.refresh()
 
-    def refresh(self):
+    def refresh(self) -> None:
         """Read the state of the unit."""
         self.state = unit_state(self.module, self.name, *PROPERTIES)
 
     @property
-    def running(self):
+    def running(self) -> bool:
         return self.state.get("ActiveState") in ("active", "reloading")
 
-    def checksums(self):
+    def checksums(self) -> dict[str, str]:
         """Return the checksums of the files in `config` and in `restart_config`."""
         return {
             "config": checksum(self.params["config"]),
             "restart": checksum(self.params["restart_config"]),
         }
 
-    def read_record(self):
+    def read_record(self) -> dict[str, Any]:
         """Return the record of the last start or reload; empty if the service has been restarted since then."""
         try:
             with open(self.record_path, encoding="utf-8") as handle:
@@ -193,7 +195,7 @@ class Service:
             return {}
         return record if record.get("invocation") == self.state.get("InvocationID") else {}
 
-    def record(self):
+    def record(self) -> None:
         """Record the configuration that the service uses now."""
         os.makedirs(RECORDS, mode=0o755, exist_ok=True)
         self.refresh()
@@ -201,7 +203,7 @@ class Service:
             json.dump({"invocation": self.state.get("InvocationID"), **self.checksums()}, handle)
         os.rename(self.record_path + ".new", self.record_path)
 
-    def outdated_lists(self):
+    def outdated_lists(self) -> set[str]:
         """Return which lists have files that the service has not read yet: "config", "restart", or both.
 
         "config" and "restart" stand for the options `config` and `restart_config`.
@@ -223,7 +225,7 @@ class Service:
         started = start_time(self.state)
         return {key for key, paths in lists.items() if last_change_time(paths, with_folders=True) >= started}
 
-    def needed_action(self):
+    def needed_action(self) -> str:
         """Return the action that is needed: none, enable, start, reload or restart."""
         if not self.running:
             return "start"
@@ -236,7 +238,7 @@ class Service:
             return "enable"
         return "none"
 
-    def is_first_change_of_existing(self):
+    def is_first_change_of_existing(self) -> bool:
         """Return whether this is the first change of a service that was running before `cluster` configured it.
 
         Such a change is only a reload. The result is always false if the option `restart_existing` is set.
@@ -246,20 +248,20 @@ class Service:
         changes = ledger.read()
         return self.name not in changes["services"] + changes["taken_over"]
 
-    def usage(self):
+    def usage(self) -> int:
         """Return the current client load of this node; 0 if no client uses it."""
         if not self.params["in_use"]:
             return 0
         rc, out, err = self.module.run_command(self.params["in_use"], use_unsafe_shell=True)
         return 0 if rc else int(out) if out.strip().isdigit() else 1
 
-    def restart_is_forbidden(self, action):
+    def restart_is_forbidden(self, action: str) -> bool:
         """Return whether the action is a restart, and the command `keep_running_if` forbids it now."""
         if action != "restart" or not self.params["keep_running_if"]:
             return False
         return self.module.run_command(self.params["keep_running_if"], use_unsafe_shell=True)[0] == 0
 
-    def prepare_unit(self, unchanged=()):
+    def prepare_unit(self, unchanged: Collection[str] = ()) -> None:
         """Enable the unit, and make systemd read changed unit files. One daemon-reload serves both purposes.
 
         systemd does not notice new drop-in directories. So any file of `config` or `restart_config` that is below
@@ -274,14 +276,14 @@ class Service:
         if enabling or changed:
             systemctl(self.module, "daemon-reload")
 
-    def validate_config(self):
+    def validate_config(self) -> str:
         """Run the `check` command. Return its errors, or "" if it accepts the configuration."""
         if not self.params["check"]:
             return ""
         rc, out, err = self.module.run_command(self.params["check"], use_unsafe_shell=True)
         return "" if rc == 0 else err.strip() or out.strip() or f"exit code {rc}"
 
-    def apply(self, action):
+    def apply(self, action: str) -> str:
         """Carry out the action. Return systemd's error; empty if there is none."""
         if action == "start":
             ledger.add("services", [self.name])
@@ -298,7 +300,7 @@ class Service:
         error = self.call_systemd(action)
         return error and f"systemctl {action} {self.name} failed: {error}"
 
-    def prepare_restart(self):
+    def prepare_restart(self) -> None:
         """Run the command `before_restart`. If it fails, keep the reason as a note for the user."""
         if command := self.params.get("before_restart"):
             rc, out, err = self.module.run_command(command, use_unsafe_shell=True)
@@ -306,25 +308,25 @@ class Service:
                 reason = err.strip() or f"exit code {rc}"
                 self.note = f"{self.name} was restarted although no other node took over: {reason}"
 
-    def call_systemd(self, action):
+    def call_systemd(self, action: str) -> str:
         """Start, reload or restart the service. Return the error; empty if there is none."""
         succeeded, output = systemctl(self.module, action, self.name)
         if not succeeded and action == "reload" and self.has_stopped():
             succeeded, output = systemctl(self.module, "restart", self.name)
         return "" if succeeded else output or "no reason was given"
 
-    def has_stopped(self):
+    def has_stopped(self) -> bool:
         """Return whether the service has stopped, for example because its old configuration was invalid."""
         return self.module.run_command(["systemctl", "is-active", "--quiet", self.name])[0] != 0
 
-    def health_check(self, command):
+    def health_check(self, command: str | None) -> service_health.Health:
         """Return a health check of the service that uses this command."""
         params = self.params
         return service_health.Health(
             self.module, command or self.is_active_command, params.get("parts"), params["timeout"]
         )
 
-    def change(self, action):
+    def change(self, action: str) -> None:
         """Carry out the action. If the service is then unhealthy, restore its previous files, and fail."""
         if rejection := self.validate_config():
             self.restore_files()
@@ -350,7 +352,7 @@ class Service:
         self.record()
         self.accept()
 
-    def wait_until_healthy(self, working, old_process_passes):
+    def wait_until_healthy(self, working: set[str], old_process_passes: bool) -> str:
         """Wait until the service is healthy after an action. Return the problem, or "" if it is healthy.
 
         If a process with the old configuration could pass the check, repeat the check when that process is gone.
@@ -362,7 +364,7 @@ class Service:
         time.sleep(OLD_PROCESS_SECONDS)
         return health.wait(working)
 
-    def undo(self, action, old_health, problem_before, working):
+    def undo(self, action: str, old_health: service_health.Health, problem_before: str, working: set[str]) -> str:
         """Run the service with its previous configuration.
 
         Return a sentence about the result, or "" if nothing changed.
@@ -391,17 +393,17 @@ class Service:
                 return f"{subject} was undone, and {self.name} is healthy with its previous configuration."
         return f"{subject} was undone, but {self.name} is not healthy with its previous configuration: {problem}"
 
-    def changed_files(self):
+    def changed_files(self) -> list[str]:
         """Return the files of the service that have changed since it was last healthy."""
         if not self.params["roll_back"]:
             return []
         return previous_files.list_backed_up(self.files())
 
-    def files(self):
+    def files(self) -> list[str]:
         """Return all files and directories that the service uses."""
         return [*self.params["config"], *self.params["restart_config"], *self.params["helpers"]]
 
-    def restore_files(self):
+    def restore_files(self) -> str:
         """Restore the previous files, unless the `check` command rejects them. Return the command's errors."""
         changed = self.changed_files()
         new = previous_files.restore(changed)
@@ -411,13 +413,13 @@ class Service:
         previous_files.discard(changed)
         return ""
 
-    def accept(self):
+    def accept(self) -> None:
         """Delete the previous files, because the service uses the current ones."""
         previous_files.discard(previous_files.list_backed_up(self.files()))
         service_health.record_command(self.name, self.params["healthy"])
 
 
-def main():
+def main() -> None:
     umask.reset()
     paths = {"type": "list", "elements": "path", "default": []}
     module = AnsibleModule(

@@ -4,6 +4,8 @@
 import os
 import shlex
 import time
+from collections.abc import Iterable
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import text_files, umask
@@ -75,16 +77,16 @@ MAX_ERRORS = 4
 class Trial:
     """The database server of this node, and its new settings."""
 
-    def __init__(self, module):
+    def __init__(self, module: AnsibleModule) -> None:
         self.module, self.params = module, module.params
         self.server, self.rollback = Server(module), SettingsRollback(module)
 
-    def run_shell(self, command):
+    def run_shell(self, command: str) -> tuple[bool, str]:
         """Return whether a shell command succeeds, and its output."""
         rc, out, err = self.module.run_command(command, use_unsafe_shell=True)
         return rc == 0, out.strip()
 
-    def state(self):
+    def state(self) -> dict[str, Any]:
         """Return whether the settings can be tried on this node, and the client load of the server."""
         if not self.module.check_mode:
             self.rollback.restore()  # undo an interrupted earlier trial, if any, and restart the server
@@ -99,7 +101,7 @@ class Trial:
         usage = int(output) if output.isdigit() else 1
         return {"able": self.run_shell(self.params["healthy"])[0], "usage": usage if in_use else 0}
 
-    def check_name_case(self):
+    def check_name_case(self) -> None:
         """Fail if lower_case_table_names would change. The server would then no longer find existing tables."""
         before, after = (
             parse_options(text_files.read(self.params["config"])),
@@ -117,7 +119,7 @@ class Trial:
                 "`settings` or `my_cnf`, then run: cluster up"
             )
 
-    def validate(self):
+    def validate(self) -> None:
         """Fail if the `validate` command rejects the new settings."""
         draft = os.path.join(os.path.dirname(self.params["config"]), ".cluster-trial")
         text_files.write(draft, self.params["content"], mode=0o644)
@@ -132,7 +134,7 @@ class Trial:
                 msg=f"{path} was not replaced, because the server rejected the new text: {errors}"
             )
 
-    def run(self):
+    def run(self) -> bool:
         """Apply the new settings. Return whether that needed a restart.
 
         Changes that need no restart are not reported here, because the module `server_settings` reports them.
@@ -156,12 +158,12 @@ class Trial:
         Server(self.module).save_record()  # a new object, because the restart changed the invocation ID
         return True
 
-    def restart(self):
+    def restart(self) -> bool:
         """Restart the server. Return whether it is healthy afterwards."""
         command = ["timeout", str(self.params["timeout"]), "systemctl", "restart", self.params["unit"]]
         return self.module.run_command(command)[0] == 0 and self.wait_healthy()
 
-    def wait_healthy(self):
+    def wait_healthy(self) -> bool:
         """Wait until the server is healthy. Return False if it fails or the timeout expires."""
         deadline = time.monotonic() + self.params["timeout"]
         while not self.run_shell(self.params["healthy"])[0]:
@@ -171,7 +173,7 @@ class Trial:
             time.sleep(0.5)
         return True
 
-    def read_errors(self, start_time):
+    def read_errors(self, start_time: float) -> str:
         """Return the errors that the server reported since it was restarted."""
         since = ["--since", f"@{int(start_time)}", "--no-pager", "-o", "cat"]
         log = self.module.run_command(["journalctl", "-u", self.params["unit"], *since])[1]
@@ -182,7 +184,7 @@ class Trial:
         return "; ".join(list(dict.fromkeys(error for error in errors if "Aborting" not in error))[:MAX_ERRORS])
 
 
-def failure_message(unit, changed, reason, is_healthy):
+def failure_message(unit: str, changed: Iterable[str], reason: str, is_healthy: bool) -> str:
     """Return the message about a server that does not work with the new settings named in `changed`."""
     outcome = "and the server is running again" if is_healthy else "but the server is not healthy yet"
     return (
@@ -192,7 +194,7 @@ def failure_message(unit, changed, reason, is_healthy):
     )
 
 
-def main():
+def main() -> None:
     umask.reset()
     required_str = {"type": "str", "required": True}
     module = AnsibleModule(

@@ -43,7 +43,7 @@ requests:
 KEY_PATH = "/run/cluster-%s.key"  # where the module `certificates` expects a new key
 
 
-def write_key(path, text):
+def write_key(path: str, text: bytes) -> None:
     """Write a new file that only root can read. A file from an interrupted run is replaced."""
     if os.path.lexists(path):
         os.unlink(path)
@@ -51,7 +51,7 @@ def write_key(path, text):
         file.write(text)
 
 
-def create_request(path):
+def create_request(path: str) -> str:
     """Create a private key at this path and return a signing request for it.
 
     The request has an empty subject, because the certificate authority uses only the public key in the request.
@@ -67,7 +67,7 @@ def create_request(path):
     return request.public_bytes(Encoding.PEM).decode()
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={"names": {"type": "list", "elements": "str", "required": True}}, supports_check_mode=True

@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.first_primary import (
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.plugin_utils.cache_primary import (
     UnknownPrimaryError,
     choose_primary,
 )

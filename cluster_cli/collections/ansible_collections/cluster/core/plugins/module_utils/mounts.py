@@ -1,0 +1,1 @@
+../../../../../../../cluster_node/base/mounts.py
