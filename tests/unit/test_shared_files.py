@@ -29,7 +29,7 @@ def code_of(path: Path) -> str:
     ("system", "own_paths", "expected"),
     [
         ("etcd", "etcd|coordination", {MODEL, EXAMPLE}),
-        ("redis(?!patch|tribut)", "redis|caches", {MODEL, EXAMPLE, "pyproject.toml"}),
+        ("redis(?!patch|tribut)", "redis|caches|cache_clients", {MODEL, EXAMPLE, "pyproject.toml"}),
         (
             "gluster",
             "gluster|shares|share_mounts|nfs_ganesha|share-lease",

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from cluster_cli.collections.ansible_collections.cluster.core.plugins.action.undo import DECLARED
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_utils import (
     ledger,
     units,
@@ -73,6 +74,16 @@ def test_units_that_ran_before_are_restored() -> None:
     assert tracked.restore(tracked.changed) == (["haproxy.service"], [])
     stop = "stop chrony.service haproxy.service nginx.service"
     assert systemd.calls == ["enable haproxy.service", "disable nginx.service", stop, "start haproxy.service"]
+
+
+def test_servers_for_restore_tests_are_unmasked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A unit stays masked if it was masked before, or if no service masks it."""
+    for name in ("etcd", "redis-server", "mariadb", "cups"):
+        (tmp_path / f"{name}.service").symlink_to("/dev/null")
+    monkeypatch.setattr(units, "FOLDER", str(tmp_path))
+    systemd = Systemd()
+    units.Units(systemd, CHANGES, {"enabled": {"mariadb.service": "masked"}}, []).unmask(DECLARED["masked_units"])
+    assert systemd.calls == ["unmask etcd.service redis-server.service"]
 
 
 def test_previous_services_stay_stopped_if_other_nodes_continue() -> None:

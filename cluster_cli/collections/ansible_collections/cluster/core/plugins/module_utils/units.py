@@ -14,12 +14,6 @@ from ansible_collections.cluster.core.plugins.module_utils import initial_state
 from ansible_collections.cluster.core.plugins.module_utils.systemctl import full_name, systemctl, unit_log
 
 FOLDER = "/etc/systemd/system"
-MASKED = (
-    "mariadb.service",
-    "mariadb.socket",
-    "mariadb-extra.socket",
-    "mysql.service",
-)  # the database roles mask them
 UPGRADE_UNIT = "apt-daily-upgrade.service"  # this job must not be interrupted
 UNIT_FILE = rf"{FOLDER}/[^/]+\.(service|socket|timer|path|target)"
 # A unit file, or a drop-in file of a unit that another package may have installed.
@@ -82,9 +76,9 @@ class Units:
         """
         return name in self.initial["active"] if self.initial else name not in self.started
 
-    def unmask(self) -> None:
-        """Unmask the units that the database roles masked."""
-        masked = [name for name in MASKED if os.path.realpath(f"{FOLDER}/{name}") == "/dev/null"]
+    def unmask(self, names: Sequence[str]) -> None:
+        """Unmask these units, unless they were masked before the cluster was installed."""
+        masked = [name for name in names if os.path.realpath(f"{FOLDER}/{name}") == "/dev/null"]
         masked_by_cluster = [
             name for name in masked if not self.initial or self.initial["enabled"].get(name) != "masked"
         ]

@@ -32,6 +32,8 @@ description:
   - Accounts, databases, backups and the files of web sites are kept. The accounts that C(cluster) created for
     operators are locked. Kernel settings stay in effect until the next boot.
 options:
+  data_folders: {description: Set by the action plugin., type: dict}
+  masked_units: {description: Set by the action plugin., type: list, elements: str}
   restart_previous:
     description:
       - Whether to restart the client-facing services that ran before the cluster was installed.
@@ -172,7 +174,7 @@ def restore_hostname_and_zone(initial):
 
 def undo(module, changes):
     """Undo all changes. Return the units that were started again, and a message for each item that remains."""
-    initial, data = initial_state.read(), data_folders()
+    initial, data = initial_state.read(), data_folders(module.params["data_folders"])
     stopped, restart_previous = accepted_services.read()["stopped"], module.params["restart_previous"]
     units = Units(module, changes, initial, stopped, restart_previous)
     units.stop_and_clean()
@@ -184,7 +186,7 @@ def undo(module, changes):
     restore_modes(changes)
     if initial:
         restore_hostname_and_zone(initial)
-    units.unmask()
+    units.unmask(module.params["masked_units"])
     run(module, ["systemctl", "daemon-reload"])
     if units.exists("ssh"):
         run(module, ["systemctl", "try-reload-or-restart", "ssh"])
@@ -216,7 +218,12 @@ def restore_services(module, units, changes):
 def main():
     umask.reset()
     module = AnsibleModule(
-        argument_spec={"restart_previous": {"type": "bool", "default": True}}, supports_check_mode=True
+        argument_spec={
+            "data_folders": {"type": "dict", "default": {}},
+            "masked_units": {"type": "list", "elements": "str", "default": []},
+            "restart_previous": {"type": "bool", "default": True},
+        },
+        supports_check_mode=True,
     )
     changes = ledger.read()
     if module.check_mode or not any(changes.values()):
