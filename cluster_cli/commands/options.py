@@ -75,12 +75,10 @@ def role_names() -> tuple[str, ...]:
 
 
 def release_names() -> tuple[str, ...]:
-    """Return the Debian releases that lab nodes can run."""
-    from typing import get_args
+    """Return the releases that nodes can run."""
+    from cluster_cli.platforms import PLATFORMS
 
-    from cluster_cli.topology.model import Release
-
-    return get_args(Release)
+    return tuple(PLATFORMS)
 
 
 def default_cluster() -> Path:

@@ -9,9 +9,11 @@ from urllib.parse import urlsplit
 
 from cluster_cli.base.paths import ClusterPaths
 from cluster_cli.contract.jump_hosts import jump_hops, proxy_command
+from cluster_cli.platforms import DEFAULT_PLATFORM, RELEASE_VARIABLE
 from cluster_cli.topology.base import DEFAULT_USER
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Node, Ssh, Topology
+from cluster_cli.topology.platforms import platform_of
 
 SSH_PORT = 22
 KEEPALIVE_SECONDS = 5
@@ -122,6 +124,8 @@ def connection_vars(topology: Topology, access: Access, name: str, address: str)
             f"-o {shlex.quote(option) if SEPARATORS.search(option) else option}" for option in options
         ),
     }
+    if (platform := platform_of(topology, name)) is not DEFAULT_PLATFORM:
+        variables[RELEASE_VARIABLE] = platform.release
     if key:
         variables["ansible_ssh_private_key_file"] = str(resolve_path(Path(access.topology), key))
         variables["ansible_ssh_common_args"] += " -o IdentitiesOnly=yes"

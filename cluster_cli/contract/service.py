@@ -27,6 +27,7 @@ from cluster_cli.contract.picture import (
 )
 from cluster_cli.contract.precheck import Precheck
 from cluster_cli.contract.snapshots import Snapshots
+from cluster_cli.contract.software import Software
 from cluster_cli.contract.status import Status
 from cluster_cli.topology.addresses import traffic_addresses
 from cluster_cli.topology.applications import Application
@@ -44,6 +45,7 @@ class Role:
     """An Ansible role on one node.
 
     Attributes:
+        packages: The neutral names of the packages that the role `base` installs for it (see `Platform.packages`).
         units: The systemd units that must run.
         metrics: The paths of the files to which the role's programs write metrics, in Prometheus's text format.
         disables: The services of packages that the role keeps from starting, with a drop-in named 50-cluster.conf.
@@ -82,6 +84,7 @@ class Service:
             receives those other roles as its third argument.
         rules: The validation rules that need only the topology.
         cluster_rules: The validation rules that need the declarations of all services.
+        software: Returns the packages that the service needs, as far as some operating systems lack them.
         members: Returns the service's groups of nodes, and what the loss of a node means for each group. Commands
             such as `cluster upgrade` and `cluster node` use the groups to decide whether a node may be taken out
             of service.
@@ -126,6 +129,7 @@ class Service:
     on_node_last: Callable[[Cluster, str, Sequence[Role]], Iterable[Role]] = no_items
     rules: tuple[Rule, ...] = ()
     cluster_rules: tuple[Callable[[Cluster], Iterable[Problem]], ...] = ()
+    software: Callable[[Topology], Iterable[Software]] = no_items
     members: Callable[[Topology], Iterable[Members]] = no_items
     frontends: Callable[[Topology], Iterable[ServiceFrontend]] = no_items
     listeners: Callable[[Topology], Iterable[Listener]] = no_items

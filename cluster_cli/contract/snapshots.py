@@ -15,7 +15,7 @@ class Snapshots(FileSet):
         place: The path of the service's entry in the topology, for example ("caches", "sessions").
         paths: The files and directories that hold the data.
         units: The systemd units to stop during a restore, in this order.
-        packages: The packages that a backup node needs for the restore test.
+        packages: The neutral names of the packages that a backup node needs for the restore test.
         unused_units: The systemd units from `packages` that must not start on the backup node.
         needs_majority: Whether the service works only if most of its nodes have data. If so, `paths` must be one
             directory, and all nodes must run all `units`.

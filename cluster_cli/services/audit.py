@@ -43,7 +43,7 @@ def audit_vars(topology: Topology, name: str) -> dict[str, Any]:
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for every node if the topology has the section `audit`."""
     if variables := audit_vars(cluster.topology, node):
-        yield Role("audit", variables, ("logrotate", "rsyslog", "rsyslog-relp"), ("rsyslog",))
+        yield Role("audit", variables, ("audit",), ("rsyslog",))
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:

@@ -46,7 +46,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             ],
             "distance_moving_addresses": moving_virtual_ips(topology, site),
         }
-        yield Role("distance", variables, ("iptables",), (UNIT,))
+        yield Role("distance", variables, ("distance",), (UNIT,))
 
 
 def cut_comment(site: str) -> str:

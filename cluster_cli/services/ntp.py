@@ -17,6 +17,7 @@ from cluster_cli.contract.status import QueryResults, Status, StatusProblem
 from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.platforms import platform_of
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.sources import all_node_sources
 
@@ -64,7 +65,7 @@ def allowed_networks(topology: Topology) -> list[str]:
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for every node if the topology has a `time` section."""
     if variables := ntp_vars(cluster.topology, node):
-        yield Role("ntp", variables, ("chrony",), ("chrony",))
+        yield Role("ntp", variables, ("ntp",), (platform_of(cluster.topology, node).names.chrony_unit,))
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
@@ -152,6 +153,8 @@ NTP = Service(
         ),
     ),
     members=members,
-    restartable_units=lambda topology, _: [RestartableUnit("chrony")] if topology.time else [],
+    restartable_units=lambda topology, node: (
+        [RestartableUnit(platform_of(topology, node).names.chrony_unit)] if topology.time else []
+    ),
     status=(STATUS,),
 )

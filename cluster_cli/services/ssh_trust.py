@@ -16,6 +16,7 @@ from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.fields import IPAddress
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import host_names
+from cluster_cli.topology.platforms import platform_of
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.sources import (
     Sources,
@@ -118,8 +119,8 @@ def key_id(topology: Topology, name: str) -> str:
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for every node."""
-    packages = ("openssh-client",)  # on Debian 13, installing the server does not install the client
-    yield Role("ssh_trust", ssh_trust_vars(cluster.topology, node), packages, units=("ssh",))
+    unit = platform_of(cluster.topology, node).names.ssh_unit
+    yield Role("ssh_trust", ssh_trust_vars(cluster.topology, node), ("ssh_trust",), (unit,))
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:

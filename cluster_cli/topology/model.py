@@ -1,9 +1,10 @@
 """Define the topology as frozen, typed models. The field descriptions become the reference documentation."""
 
-from typing import Annotated, Literal
+from typing import TYPE_CHECKING, Annotated, Literal
 
 from pydantic import Field
 
+from cluster_cli.platforms import DEFAULT_PLATFORM, PLATFORMS
 from cluster_cli.providers.traits import OWN_MACHINES, PROVIDERS, ProviderName, Traits
 from cluster_cli.topology.applications import Application
 from cluster_cli.topology.backup import Backup
@@ -94,15 +95,17 @@ class Ssh(Model):
     )
 
 
-# These are the code names of Debian 12, Debian 13 and Debian unstable.
-Release = Literal["bookworm", "trixie", "sid"]
+if TYPE_CHECKING:
+    Release = str
+else:
+    Release = Literal[*PLATFORMS]
 
 
 class Lab(Model):
     """Settings of lab nodes."""
 
     release: Release = Field(
-        default="bookworm",
+        default=DEFAULT_PLATFORM.release,
         description="Debian release of the nodes: `bookworm` is Debian 12, `trixie` is Debian 13.",
     )
     image: Image | None = Field(
@@ -159,8 +162,7 @@ class Node(Model):
     )
     release: Release | None = Field(
         default=None,
-        description="Debian release of this lab node, if it differs from `lab.release`. Existing machines do "
-        "not support this field.",
+        description="Operating system of this node, if it differs from `lab.release` or `system.release`.",
     )
     ssh: Ssh = Field(default_factory=Ssh, description="SSH settings that differ for this node.")
 
@@ -168,6 +170,11 @@ class Node(Model):
 class System(Model):
     """Operating system settings of all nodes."""
 
+    release: Release | None = Field(
+        default=None,
+        description="Operating system of existing machines: `bookworm` is Debian 12, `trixie` is Debian 13. "
+        "`cluster up` refuses a machine that runs another one. Default: any system that is based on Debian.",
+    )
     timezone: Timezone = Field(default="Etc/UTC", description="Time zone.")
     locale: Locale = Field(default="C.UTF-8", description="Locale.")
     packages: tuple[Package, ...] = Field(default=(), description="Additional packages to install on every node.")

@@ -45,7 +45,7 @@ def inspect_node(request: Mapping[str, Any]) -> dict[str, Any]:
         "unavailable": [key for key in request["sysctl"] if key not in settings],
         "live": [path for path, _, _ in differing_settings(request["sysctl"], request["sysctl_file"])],
         "login_defs": merged_login_defs(read_text("/etc/login.defs"), request["login_defs"]),
-        "su": merged_su(read_text("/etc/pam.d/su")),
+        "su": merged_su(read_text("/etc/pam.d/su"), request["admin_group"]),
         "homes": home_entries(request["admin_user"]),
     }
 
@@ -166,9 +166,9 @@ def merged_login_defs(text: str, values: Mapping[str, str]) -> str:
     return text
 
 
-def merged_su(text: str) -> str:
-    """Return the text of /etc/pam.d/su, changed so that only root and the group sudo can use su."""
-    rule = f"{SU_WHEEL} use_uid group=sudo"
+def merged_su(text: str, admin_group: str) -> str:
+    """Return the text of /etc/pam.d/su, changed so that only root and this group can use su."""
+    rule = f"{SU_WHEEL} use_uid group={admin_group}"
     if rule in text:
         return text
     text, count = re.subn(rf"^#[ \t]*{re.escape(SU_WHEEL)}[ \t]*$", rule, text, count=1, flags=re.MULTILINE)

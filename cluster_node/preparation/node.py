@@ -64,7 +64,7 @@ def inspect_node(request: Mapping[str, Any]) -> dict[str, Any]:
     code, message, listing = query_packages()
     missing = [name for name in request["packages"] if listing.get(name, ("", ""))[1] != "installed"]
     needed_mb = request["install_mb"] if missing else request["spare_mb"]
-    admin = account_state(request["admin_user"])
+    admin = account_state(request["admin_user"], request["admin_group"])
     return {
         "problems": [
             *package_problems(code, message),
@@ -78,7 +78,7 @@ def inspect_node(request: Mapping[str, Any]) -> dict[str, Any]:
         "hosts": merged_hosts(read_text("/etc/hosts"), request["hosts"], request["hostname"], request["domain"]),
         "admin": admin,
         "authorized_keys": merged_keys(read_text(f"{admin['home']}/.ssh/authorized_keys"), request["admin_keys"]),
-        "locale_path": os.path.realpath("/etc/default/locale"),
+        "locale_path": os.path.realpath(request["locale_file"]),
         "leftovers": unneeded_units(request["units"], request["removable_units"]),
         "live": [description for description, _ in live_changes(request)],
     }
@@ -240,7 +240,7 @@ def is_replaced(line: str, new_keys: Collection[str], comments: Collection[str])
     return len(fields) > 2 and fields[1] not in new_keys and " ".join(fields[2:]) in comments
 
 
-def account_state(name: str) -> dict[str, Any]:
+def account_state(name: str, admin_group: str) -> dict[str, Any]:
     """Return the state of the administrator's account."""
     try:
         entry = pwd.getpwnam(name)
@@ -250,7 +250,7 @@ def account_state(name: str) -> dict[str, Any]:
     folder = f"{entry.pw_dir}/.ssh"
     return {
         "exists": True,
-        "sudo": "sudo" in groups or entry.pw_uid == 0,
+        "sudo": admin_group in groups or entry.pw_uid == 0,
         "home": entry.pw_dir,
         "group": grp.getgrgid(entry.pw_gid).gr_name,
         "ssh_ready": os.path.isdir(folder) and os.stat(folder).st_uid == entry.pw_uid,

@@ -5,12 +5,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.platforms import DEFAULT_PLATFORM, PLATFORMS
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.platforms import declared_platform
 
 SERVER_PACKAGE, GALERA_PACKAGE = "mariadb-server", "mariadb-server-galera"
-TESTED_RELEASES = "Debian 12 and 13"
-TESTED_VERSIONS = "12", "13"
+TESTED = [platform.title for platform in PLATFORMS.values() if platform.is_tested]
 # the first version in which mariadb-binlog can start at a GTID (see the release notes)
 GTID_START_VERSION = (10, 8)
 SEPARATE_GALERA_VERSION = (12, 3)  # the first version with a separate package for Galera
@@ -54,7 +55,8 @@ def check_releases(topology: Topology, reports: Mapping[str, Mapping[str, Any]])
     `reports` has each node's output of on_node/releases.py. Raises ClusterError for an unsupported release.
     """
     systems = {node: report["system"] for node, report in reports.items()}
-    refuse_non_debian(systems)
+    for node, system in systems.items():
+        refuse_other_system(topology, node, system)
     versions = {node: major_minor(report["versions"].get(SERVER_PACKAGE, "")) for node, report in reports.items()}
     refuse_old_mariadb(
         sorted(node for node in binlog_readers(topology) if () < versions.get(node, ()) < GTID_START_VERSION)
@@ -76,16 +78,26 @@ def major_minor(version: str) -> tuple[int, ...]:
     return (int(match[1]), int(match[2])) if match else ()
 
 
-def refuse_non_debian(systems: Mapping[str, Mapping[str, str]]) -> None:
-    """Raise ClusterError for systems that are not based on Debian."""
-    for node, system in systems.items():
-        if "debian" not in (system.get("ID", ""), *system.get("ID_LIKE", "").split()):
-            raise ClusterError(
-                f"{node} runs {os_name(system)}, which is not supported",
-                where=node,
-                why="`cluster` uses Debian's packages and paths",
-                hint=f"nothing was changed. Install {TESTED_RELEASES.replace(' and ', ' or ')} on the node",
-            )
+def refuse_other_system(topology: Topology, node: str, system: Mapping[str, str]) -> None:
+    """Raise ClusterError if a node runs another system than the topology says, or an unsupported one."""
+    declared = None if topology.traits.builds_images else declared_platform(topology, node)
+    if declared and not declared.matches(system):
+        field = f"nodes.{node}.release" if topology.nodes[node].release else "system.release"
+        actual = next((release for release, platform in PLATFORMS.items() if platform.matches(system)), None)
+        remedy = f"set `release: {actual}` for this node" if actual else f"remove `{field}`"
+        raise ClusterError(
+            f"{node} runs {os_name(system)}, but the topology says {declared.title}",
+            where=f"{field}: {declared.release}",
+            why="packages, paths and the checks of the topology depend on the system",
+            hint=f"nothing was changed. Check the node's address. If it is the right machine, {remedy}",
+        )
+    if not declared and DEFAULT_PLATFORM.family not in (system.get("ID"), *system.get("ID_LIKE", "").split()):
+        raise ClusterError(
+            f"{node} runs {os_name(system)}, which is not supported",
+            where=node,
+            why="`cluster` uses Debian's packages and paths",
+            hint=f"nothing was changed. Install {' or '.join(TESTED)} on the node",
+        )
 
 
 def refuse_old_mariadb(nodes: Sequence[str]) -> None:
@@ -120,9 +132,9 @@ def refuse_separate_galera(nodes: Sequence[str]) -> None:
 def untested_warnings(systems: Mapping[str, Mapping[str, str]]) -> Iterator[tuple[str, str]]:
     """Yield (node, warning) for each node that runs a release on which `cluster` is not tested."""
     for node, system in systems.items():
-        if system.get("ID") == "debian" and system.get("VERSION_ID", "") in TESTED_VERSIONS:
+        if any(platform.is_tested and platform.matches(system) for platform in PLATFORMS.values()):
             continue
-        text = f"runs {os_name(system)}, which is not tested. Only {TESTED_RELEASES} are tested"
+        text = f"runs {os_name(system)}, which is not tested. Only {' and '.join(TESTED)} are tested"
         if system.get("ID") == "ubuntu":
             text += ". Ubuntu's AppArmor profile may prevent rsyslogd from sending logs"
         yield node, text

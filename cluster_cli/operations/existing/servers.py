@@ -16,6 +16,7 @@ from cluster_cli.operations.existing.services import STATELESS, ReplacedService
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.platforms import platform_of
 
 # Roles use these system services and tools next to the machine's own use of them, and replace nothing.
 SHARED = {"ssh", "sshd", "rsyslog", "rsyslogd", "nftables", "socat", "rsync", "python3", "java"}
@@ -70,13 +71,12 @@ class Server:
 
 @cached_per_topology
 def roles_on(topology: Topology, node: str) -> list[tuple[str, Role]]:
-    """Return the roles of a node, each with its stage."""
-    cluster = cluster_of(topology)
+    """Return the roles of a node, each with its stage. Their packages have the names of the node's system."""
+    cluster, names = cluster_of(topology), platform_of(topology, node).package_names
     roles = [(service.name, role) for service in cluster.services for role in service.on_node(cluster, node)]
     first = [role for _, role in roles]
-    return roles + [
-        (item.name, role) for item in cluster.services for role in item.on_node_last(cluster, node, first)
-    ]
+    roles += [(item.name, role) for item in cluster.services for role in item.on_node_last(cluster, node, first)]
+    return [(stage, replace(role, packages=tuple(names(*role.packages)))) for stage, role in roles]
 
 
 @cached_per_topology

@@ -7,29 +7,30 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from cluster_cli.contract.document import Document
+from cluster_cli.platforms import PLATFORMS
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.services.backup.status import STATUS as BACKUPS
 from cluster_cli.topology.model import Topology
 
-RELEASE_NAMES = {"bookworm": "Debian 12", "trixie": "Debian 13", "sid": "Debian unstable"}
-RELEASE_ORDER = tuple(RELEASE_NAMES)
-# For each role, the name of its software and the versions in Debian 12 and in Debian 13.
-VERSIONS = {
-    "galera": ("MariaDB", "10.11", "11.8"),
-    "replication": ("MariaDB", "10.11", "11.8"),
-    "haproxy": ("HAProxy", "2.6", "3.0"),
-    "keepalived": ("keepalived", "2.2", "2.3"),
-    "nginx": ("nginx", "1.22", "1.26"),
-    "prometheus": ("Prometheus", "2.42", "2.53"),
+RELEASE_ORDER = tuple(PLATFORMS)
+# The software of each role whose version the plan shows, as in `Platform.versions`.
+SOFTWARE = {
+    "galera": "MariaDB",
+    "replication": "MariaDB",
+    "haproxy": "HAProxy",
+    "keepalived": "keepalived",
+    "nginx": "nginx",
+    "prometheus": "Prometheus",
 }
 
 
 def version_changes(old: str, new: str, roles: Sequence[str]) -> Iterator[str]:
-    """Yield the old and new versions of Debian and of the software that these roles install."""
-    yield f"{RELEASE_NAMES[old]} -> {RELEASE_NAMES[new]}" if old != new else RELEASE_NAMES[new]
-    if (old, new) == ("bookworm", "trixie"):
-        software = (VERSIONS[role] for role in roles if role in VERSIONS)
-        yield from dict.fromkeys(f"{name} {before} -> {after}" for name, before, after in software)
+    """Yield the old and new versions of the system and of the software that these roles install."""
+    before, after = PLATFORMS[old], PLATFORMS[new]
+    yield f"{before.title} -> {after.title}" if old != new else after.title
+    for name in dict.fromkeys(SOFTWARE.get(role, "") for role in roles if old != new):
+        if name in before.versions and name in after.versions:
+            yield f"{name} {before.versions[name]} -> {after.versions[name]}"
 
 
 def describe_data_at_risk(topology: Topology, document: Document, node: str) -> str:

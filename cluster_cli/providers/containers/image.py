@@ -21,11 +21,10 @@ from filelock import FileLock
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir
 from cluster_cli.providers.containers import host
-from cluster_cli.providers.containers.apt_sources import apt_options, host_sources
+from cluster_cli.providers.containers.apt_sources import ROLLING_SUITES, apt_options, host_sources
 from cluster_cli.providers.containers.command import last_lines
 from cluster_cli.providers.containers.engine import Engine
 from cluster_cli.providers.containers.recipe import (
-    CGROUP_V2_SUITES,
     DEFAULT_SUITE,
     DPKG_OPTIONS,
     DPKG_OPTIONS_HOOK,
@@ -64,7 +63,7 @@ def make_recipe(base: str | None = None, suite: str = DEFAULT_SUITE) -> Recipe:
     """Return a recipe that uses the image `base` if one is given, and this host's package mirrors otherwise."""
     if base:
         return Recipe(base=base)
-    options = apt_options() | (IGNORE_EXPIRY if suite in CGROUP_V2_SUITES else {})
+    options = apt_options() | (IGNORE_EXPIRY if suite in ROLLING_SUITES else {})
     return Recipe(suite=suite, sources=tuple(host_sources(suite)), apt_options=options)
 
 

@@ -10,13 +10,14 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from ipaddress import IPv4Address, IPv4Network
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.platforms import PLATFORMS
 from cluster_cli.providers.containers import command, image, network, plan
 from cluster_cli.providers.containers.archive import tar_archive
 from cluster_cli.providers.containers.command import ProcessResult
 from cluster_cli.providers.containers.engine import Container, Engine, NetworkAddresses, sudo_prefix
 from cluster_cli.providers.containers.node_setup import prepare_node, wait_for_boot, wait_for_sshd
 from cluster_cli.providers.containers.plan import LabNode, Step
-from cluster_cli.providers.containers.recipe import CGROUP_V2_SUITES, VOLUMES, Recipe
+from cluster_cli.providers.containers.recipe import Recipe
 from cluster_cli.providers.interface import Machine, Notify
 
 PARALLEL_NODES = 8
@@ -379,8 +380,10 @@ class Lab:
             *(f"--label={key}={value}" for key, value in labels.items()),
             f"--env=container_uuid={uuid.uuid4()}",  # sets the machine-id
             "--volume=/var/log/journal",  # podman's default, a tmpfs, would lose the journal if the node is killed
-            *(f"--volume={folder}" for folder in VOLUMES.get(node.suite, ())),
-            *self.engine.node_flags(unified=node.suite in CGROUP_V2_SUITES, high_priority=node.holds_virtual_ips),
+            *(f"--volume={folder}" for folder in PLATFORMS[node.suite].image.volumes),
+            *self.engine.node_flags(
+                unified=PLATFORMS[node.suite].image.needs_cgroup_v2, high_priority=node.holds_virtual_ips
+            ),
         ]
         try:
             hint = "if the address is in use, run `cluster down`, then `cluster up`"

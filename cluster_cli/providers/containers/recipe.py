@@ -5,47 +5,32 @@ import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-DEFAULT_SUITE = "bookworm"
-CGROUP_V2_SUITES = ("sid",)  # suites whose systemd supports only cgroup v2
-# The directories that need a volume, by suite. MySQL's clone plugin renames its data directories, and overlayfs
-# does not allow renaming a directory that comes from the image.
-VOLUMES = {"sid": ("/var/lib/mysql",)}
-MARIADB_SUITES = ("trixie",)  # suites for which the image with MariaDB is tested
+from cluster_cli.platforms import DEFAULT_PLATFORM, PLATFORMS
+
+DEFAULT_SUITE = DEFAULT_PLATFORM.release
+MARIADB_SUITES = tuple(release for release, platform in PLATFORMS.items() if platform.image.with_mariadb)
 # For a rolling suite, a mirror's package index may have expired, so apt must not check its expiry date.
 IGNORE_EXPIRY = {"Acquire::Check-Valid-Until": "false"}
 
-PACKAGES = (
-    "ca-certificates",
-    "dbus",
-    "iproute2",
-    "iputils-ping",
-    "netbase",  # names of protocols and ports
-    "nftables",
-    "openssh-server",
-    "procps",
-    "python3",
-    "python3-apt",
-    "sudo",
-    "systemd-sysv",
-    "unattended-upgrades",  # also in Debian's cloud images
-)
+
+def packages_of(*neutral_names: str, without: Sequence[str]) -> tuple[str, ...]:
+    """Return the packages with these neutral names, except some."""
+    return tuple(name for name in DEFAULT_PLATFORM.package_names(*neutral_names) if name not in without)
+
+
+PACKAGES = DEFAULT_PLATFORM.image.packages
 # Packages that the roles install on nearly every node. They are in the image to save installation time.
-COMMON_PACKAGES = (
-    "chrony",
-    "libpam-passwdqc",
-    "logrotate",
-    "openssh-client",
-    "prometheus-node-exporter",
-    "python3-cryptography",
-    "rsyslog",
-    "rsyslog-relp",
+COMMON_PACKAGES = packages_of(
+    "certificates", "hardening", "logs", "node_exporter", "ntp", "ssh_trust", without=PACKAGES
 )
 # Web servers and load balancers. They stay disabled until a role configures them. They are in the image to save
 # time: all nodes share one machine's processors, so installing them node by node would take a quarter of the first
 # `cluster up`.
-SERVER_PACKAGES = ("haproxy", "keepalived", "nginx-light", "socat")
+SERVER_PACKAGES = packages_of("haproxy", "keepalived", "web/nginx", without=PACKAGES)
 # These packages double the size of the image, so they are only included for labs with Galera databases.
-MARIADB_PACKAGES = ("galera-4", "mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql")
+MARIADB_PACKAGES = packages_of(
+    "galera", "doorbell", without=(*SERVER_PACKAGES, *DEFAULT_PLATFORM.package_names("base/time_zones"))
+)
 
 DPKG_OPTIONS = (
     "force-unsafe-io",  # otherwise, calling fsync for every file takes most of the installation time

@@ -5,7 +5,7 @@ digest for each kind of state:
 
 files      owner, mode, size and change time of configuration files, programs and users' SSH keys
 units      for each service: when it started, whether it starts at boot, and its unit files
-packages   time of the last change by dpkg
+packages   time of the last change of the request's `package_database`
 firewall   loaded rules of the cluster's table
 kernel     values of all configured settings
 addresses  hostname, interfaces, addresses and routes, without virtual IPs
@@ -91,7 +91,7 @@ def state_digests(request: Row) -> dict[str, str]:
     return {
         "files": digest([*file_rows({*TREES, *ssh_folders(), *request["trees"]}), *other_file_rows(ledger)]),
         "units": digest(unit_rows(ledger.get("services", []))),
-        "packages": digest([file_attributes("/var/lib/dpkg/status")]),
+        "packages": digest([file_attributes(request["package_database"])]),
         "firewall": digest([command_output("nft", "-st", "list", "table", "inet", "cluster")]),
         "kernel": digest(sysctl_rows()),
         "addresses": digest(network_rows(request["virtual"])),

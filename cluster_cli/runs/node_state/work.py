@@ -27,6 +27,7 @@ from cluster_cli.runs.node_state.selection import (
 from cluster_cli.runs.run import Run
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.platforms import platform_of
 from cluster_node.base import systemd_bus
 
 SOURCE = sessions.bundle_module(systemd_bus, Path(program.__file__).read_text())
@@ -61,7 +62,8 @@ def build_state_request(topology: Topology, node: str, **extra: object) -> str:
         for virtual_ip in balancer.virtual_ips
     ]
     trees = [WEB_ROOT] if any(node in web.nodes for web in topology.web.values()) else []
-    return json.dumps({"virtual": virtual, "trees": trees, **extra})
+    database = platform_of(topology, node).names.package_database
+    return json.dumps({"virtual": virtual, "trees": trees, "package_database": database, **extra})
 
 
 def plan_work(run: Run, inventory: Inventory, states: Mapping[str, Any], *, full: bool = False) -> Work:

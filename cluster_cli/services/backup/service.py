@@ -13,14 +13,14 @@ from cluster_cli.services.backup.drills import drills
 from cluster_cli.services.backup.listeners import listeners
 from cluster_cli.services.backup.picture import picture
 from cluster_cli.services.backup.status import STATUS
-from cluster_cli.services.backup.variables import backup_files_vars, backup_source_vars, backup_vars
+from cluster_cli.services.backup.variables import (
+    backup_files_vars,
+    backup_source_vars,
+    backup_vars,
+    test_server_packages,
+)
 from cluster_cli.topology.model import Topology
 
-SOURCE_PACKAGES = {"mariadb": ("mariadb-backup", "python3-pymysql"), "mysql": ("python3-pymysql",)}
-BACKUP_NODE_PACKAGES = {
-    "mariadb": ("mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql", "restic"),
-    "mysql": ("mysql-client", "mysql-server", "python3-pymysql", "restic"),
-}
 METRICS_FILE = "/var/lib/cluster-backup/metrics/cluster_backup.prom"
 
 
@@ -31,13 +31,13 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         yield Role(
             "backup_source",
             variables,
-            SOURCE_PACKAGES[variables["backup_source_engine"]],
+            (f"backup_source/{variables['backup_source_engine']}",),
             ("cluster-backup-source",),
         )
     if variables := backup_files_vars(topology, node):
         yield Role("backup_files", variables, units=("cluster-backup-files",))
     if variables := backup_vars(topology, cluster.access, node):
-        packages = (*BACKUP_NODE_PACKAGES[variables["backup_engine"]], *variables.get("backup_test_packages", ()))
+        packages = (f"backup/{variables['backup_engine']}", *test_server_packages(topology))
         masked = tuple(unit.removesuffix(".service") for unit in variables.get("backup_test_units", ()))
         yield Role("backup", variables, packages, metrics=(METRICS_FILE,), conflicts=masked)
 

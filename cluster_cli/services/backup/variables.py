@@ -17,6 +17,7 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain_id
+from cluster_cli.topology.platforms import platform_of
 from cluster_cli.topology.stores import Store
 
 
@@ -129,7 +130,7 @@ def backup_vars(topology: Topology, access: Access, node: str) -> dict[str, Any]
         "backup_sets": [
             file_set_for_role(topology, backup, name, file_set) for name, file_set in backup.files.items()
         ],
-        **test_server_vars(topology),
+        **test_server_vars(topology, node),
     }
 
 
@@ -143,14 +144,19 @@ def file_set_for_role(topology: Topology, backup: Backup, name: str, file_set: F
     }
 
 
-def test_server_vars(topology: Topology) -> dict[str, list[str]]:
+def test_server_packages(topology: Topology) -> list[str]:
+    """Return the neutral names of the packages that restore tests of snapshots need."""
+    return [name for snapshots in snapshots_by_name(topology).values() for name in snapshots.packages]
+
+
+def test_server_vars(topology: Topology, node: str) -> dict[str, list[str]]:
     """Return the variables for restore tests of snapshots; empty if no snapshots are backed up.
 
     The variables list the server packages to install. They also list the packages' systemd units. The role masks
     these units, so that the servers never start as services.
     """
     all_snapshots = snapshots_by_name(topology).values()
-    packages = sorted({package for snapshots in all_snapshots for package in snapshots.packages})
+    packages = platform_of(topology, node).package_names(*test_server_packages(topology))
     units = sorted({unit for snapshots in all_snapshots for unit in snapshots.unused_units})
     return {"backup_test_packages": packages, "backup_test_units": units} if packages else {}
 

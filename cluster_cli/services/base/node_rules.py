@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.connection import ssh_destination, ssh_settings
-from cluster_cli.topology.base import Model
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 from cluster_cli.topology.references import node_references
@@ -63,20 +62,6 @@ def check_lab_image(topology: Topology) -> Iterator[Problem]:
     if not topology.traits.builds_images and topology.lab.image:
         message = "`image` applies only to labs"
         yield Problem(("lab", "image"), message, "remove it, or set `provider: podman`")
-
-
-def check_lab_releases(topology: Topology) -> Iterator[Problem]:
-    """Report a `release` setting if the cluster is not a lab, or if `lab.image` is also set."""
-    sections: list[tuple[FieldPath, Model]] = [(("lab",), topology.lab)]
-    sections += [(("nodes", name), node) for name, node in topology.nodes.items()]
-    for section_path, settings in sections:
-        if "release" not in settings.model_fields_set:
-            continue
-        path: FieldPath = (*section_path, "release")
-        if not topology.traits.builds_images:
-            yield Problem(path, "`release` applies only to labs", "remove it, or set `provider: podman`")
-        elif topology.lab.image:
-            yield Problem(path, "`release` has no effect with `lab.image`", "remove one of them")
 
 
 def check_lab_ssh_settings(topology: Topology) -> Iterator[Problem]:
@@ -150,7 +135,6 @@ RULES = (
     check_machine_addresses,
     check_subnet_is_set,
     check_lab_image,
-    check_lab_releases,
     check_lab_ssh_settings,
     check_one_host_key_per_node,
     check_unique_ssh_destinations,

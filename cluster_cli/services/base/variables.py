@@ -13,6 +13,7 @@ from cluster_cli.topology.by_node import balancer_of
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import domain, host_entries, short_names
+from cluster_cli.topology.platforms import platform_of
 
 # TCP doubles its retransmission timeout after each lost packet, so four losses in a row look like a dead node to
 # Galera. One node with a bad link can then break up the whole Galera group. To make such breakups rarer, this
@@ -22,13 +23,12 @@ LINEAR_RETRANSMISSION = {"net.ipv4.tcp_thin_linear_timeouts": 1}
 
 def base_vars(topology: Topology, access: Access, name: str, roles: Sequence[Role]) -> dict[str, Any]:
     """Return the variables of the role `base`. `roles` are the other roles of the node."""
+    packages = platform_of(topology, name).package_names(*(neutral for role in roles for neutral in role.packages))
     return {
         "base_hostname": short_names(topology).get(name, name),
         "base_domain": domain(topology),
         "base_hosts": host_entries(topology),
-        "base_packages": sorted(
-            {*topology.system.packages, *(package for role in roles for package in role.packages)}
-        ),
+        "base_packages": sorted({*topology.system.packages, *packages}),
         "base_sysctl": sysctl(topology, name),
         "base_timezone": topology.system.timezone,
         "base_locale": topology.system.locale,

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.contract.software import Software
 from cluster_cli.services.caches.commands import objection
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.caches import CLUSTER_ACCOUNT
@@ -10,8 +11,6 @@ from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.separate_nodes import shared_node_problems
 
 MIN_SENTINELS, MIN_SERVERS = 3, 2
-# for each engine, the Debian releases that have no package of it
-RELEASES_WITHOUT_PACKAGE = {"valkey": ("bookworm",)}
 
 
 def check_failover_is_possible(topology: Topology) -> Iterator[Problem]:
@@ -33,21 +32,14 @@ def check_one_cache_per_node(topology: Topology) -> Iterator[Problem]:
     return shared_node_problems(topology, "caches", ("nodes", "sentinels"), redis_caches(topology), "cache")
 
 
-def check_engine_is_packaged(topology: Topology) -> Iterator[Problem]:
-    """Report lab nodes whose Debian release has no package for the cache's engine."""
+def software(topology: Topology) -> Iterator[Software]:
+    """Yield the engine of each cache, for its nodes and for the backup nodes that test its backups."""
     for name, cache in redis_caches(topology).items():
-        releases = {release_lacking_engine(topology, node, cache.engine) for node in cache.members}
-        for release in sorted(filter(None, releases)):
-            message = f"Debian {release} has no {cache.engine} package"
-            yield Problem(("caches", name, "engine"), message, "use `engine: redis`, or `release: trixie`")
-
-
-def release_lacking_engine(topology: Topology, node: str, engine: str) -> str | None:
-    """Return the Debian release of a lab node if that release lacks this engine; otherwise None."""
-    if node not in topology.nodes or not topology.traits.builds_images:
-        return None
-    release = topology.nodes[node].release or topology.lab.release
-    return release if release in RELEASES_WITHOUT_PACKAGE.get(engine, ()) else None
+        engine = cache.engine
+        yield Software(("caches", name, "engine"), cache.members, f"redis:{engine}", engine, "use `engine: redis`")
+        for i, node in enumerate(topology.backup.nodes if topology.backup and cache.backup else ()):
+            consequence = f"{node} cannot test backups of `{name}`"
+            yield Software(("backup", "nodes", i), [node], f"redis/server:{engine}", engine, "", consequence)
 
 
 def check_names(topology: Topology) -> Iterator[Problem]:
@@ -81,7 +73,6 @@ def check_commands(topology: Topology) -> Iterator[Problem]:
 RULES = (
     check_failover_is_possible,
     check_one_cache_per_node,
-    check_engine_is_packaged,
     check_names,
     check_tls_enabled,
     check_commands,

@@ -13,7 +13,7 @@ from cluster_cli.services.caches.listeners import redis_listeners
 from cluster_cli.services.caches.members import members
 from cluster_cli.services.caches.picture import picture
 from cluster_cli.services.caches.precheck import PRECHECK
-from cluster_cli.services.caches.rules import RULES
+from cluster_cli.services.caches.rules import RULES, software
 from cluster_cli.services.caches.secrets import SECRETS
 from cluster_cli.services.caches.sites import check_sites_can_work_alone
 from cluster_cli.services.caches.snapshots import STATE_FOLDER, check_cache_backups, snapshots
@@ -52,10 +52,9 @@ def redis_on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             SITE_GUARD_UNIT: "redis_site" in variables,
             METRICS_UNIT: variables["redis_metrics_seconds"],
         }
-        packages = (f"{engine}-sentinel", f"{engine}-server", f"{engine}-tools")
         units = tuple(unit for unit, enabled in enabled_by_unit.items() if enabled)
         files = (METRICS_FILE,) if enabled_by_unit[METRICS_UNIT] else ()
-        yield Role("redis", variables, packages, units, files, disables=PACKAGED_UNITS)
+        yield Role("redis", variables, (f"redis:{engine}",), units, files, disables=PACKAGED_UNITS)
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
@@ -104,6 +103,7 @@ CACHES = Service(
     on_node=on_node,
     picture=picture,
     rules=(*RULES, check_sites_can_work_alone, check_cache_backups, *memcached.RULES),
+    software=software,
     frontends=frontends,
     listeners=listeners,
     certificates=certificates,

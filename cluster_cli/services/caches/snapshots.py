@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.snapshots import Snapshots
-from cluster_cli.services.caches.rules import release_lacking_engine
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.model import Topology
@@ -27,17 +26,13 @@ def snapshots(topology: Topology) -> Iterator[Snapshots]:
                 program="redis.snapshots",
                 units=UNITS,
                 unit_seconds=900 + mebibytes(cache.memory) // 8,  # enough to save or load 8 MiB/s
-                packages=(f"{cache.engine}-server",),
+                packages=(f"redis/server:{cache.engine}",),
                 unused_units=(f"{cache.engine}-server.service",),
             )
 
 
 def check_cache_backups(topology: Topology) -> Iterator[Problem]:
-    """Report caches that cannot be backed up.
-
-    In a lab, also report backup nodes that cannot test a cache's backups, because their Debian release has no
-    package for the cache's engine.
-    """
+    """Report caches that cannot be backed up."""
     for name, cache in redis_caches(topology).items():
         if not cache.backup:
             continue
@@ -47,7 +42,3 @@ def check_cache_backups(topology: Topology) -> Iterator[Problem]:
         if cache.persistence == "off":
             message = "a cache that writes no snapshots cannot be backed up"
             yield Problem(path, message, "change `persistence`, or remove `backup`")
-        for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
-            if (release := release_lacking_engine(topology, node, cache.engine)) is not None:
-                message = f"{node} cannot test backups of `{name}`: Debian {release} has no {cache.engine} package"
-                yield Problem(("backup", "nodes", i), message, "set `release: trixie` for this node")

@@ -13,7 +13,7 @@ from cluster_cli.services.certificates.variables import certificates_vars
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for nodes whose services need certificates."""
     if variables := certificates_vars(cluster, node):
-        yield Role("certificates", variables, ("python3-cryptography",))
+        yield Role("certificates", variables, ("certificates",))
 
 
 CERTIFICATES = Service(

@@ -16,7 +16,6 @@ class Engine:
 
     Attributes:
         variables: A function that returns the variables of the role for a node.
-        packages: The Debian packages to install.
         unit: The systemd unit of the server.
         process: The name of the server's process, as ss(8) shows it.
         client_port: The port for clients.
@@ -35,7 +34,6 @@ class Engine:
     """
 
     variables: Callable[[Topology, str, Coordination, str], Mapping[str, Any]]
-    packages: tuple[str, ...]
     unit: str
     process: str
     client_port: int
@@ -56,7 +54,6 @@ class Engine:
 ENGINES = {
     "etcd": Engine(
         variables=etcd_vars,
-        packages=("etcd-client", "etcd-server"),
         unit="etcd",
         process="etcd",
         client_port=2379,
@@ -71,7 +68,6 @@ ENGINES = {
     ),
     "zookeeper": Engine(
         variables=zookeeper_vars,
-        packages=("zookeeper",),
         unit="cluster-zookeeper",
         process="java",
         client_port=2281,

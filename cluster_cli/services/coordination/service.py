@@ -45,7 +45,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             files = (engine.metrics_file,) if writes_metrics else ()
             variables = engine.variables(topology, name, service, node)
             packaged = (engine.packaged_unit.removesuffix(".service"),) if engine.packaged_unit else ()
-            yield Role(service.engine, variables, engine.packages, units, files, conflicts=packaged)
+            yield Role(service.engine, variables, (service.engine,), units, files, conflicts=packaged)
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:

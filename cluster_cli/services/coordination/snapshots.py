@@ -22,7 +22,7 @@ def snapshots(topology: Topology) -> Iterator[Snapshots]:
                 paths=(engine.data_folder,),
                 program=f"{service.engine}.snapshots",
                 units=(engine.unit,),
-                packages=engine.packages,
+                packages=(service.engine,),
                 unused_units=(engine.packaged_unit,) if engine.packaged_unit else (),
                 needs_majority=True,
                 version_query=ETCD_VERSION if service.engine == "etcd" else "",

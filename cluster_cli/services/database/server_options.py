@@ -7,7 +7,6 @@ from typing import Any, NamedTuple
 from cluster_cli.topology.databases import Database
 
 TIME_ZONE_VARIABLE = "default_time_zone"
-TIME_ZONE_PACKAGE = "tzdata"
 ZONE_OFFSET = re.compile(r"system|[+-]\d{1,2}:\d{2}", re.IGNORECASE)
 # Variables whose values are YES and NO. All other boolean variables need ON or OFF, because the server would read
 # `yes` as OFF.

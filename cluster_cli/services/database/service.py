@@ -17,21 +17,12 @@ from cluster_cli.services.database.picture import picture
 from cluster_cli.services.database.replication import replication_vars
 from cluster_cli.services.database.rules import RULES
 from cluster_cli.services.database.secrets import SECRETS
-from cluster_cli.services.database.server_options import TIME_ZONE_PACKAGE
 from cluster_cli.services.database.status import STATUS
 from cluster_cli.services.database.variables import doorbell_vars, spare_vars
 from cluster_cli.topology import by_node
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.platforms import platform_of
 
-MARIADB_PACKAGES, MYSQL_PACKAGES = (
-    ("mariadb-backup", "mariadb-client", "mariadb-server"),
-    ("mysql-client", "mysql-server"),
-)
-CLIENT_PACKAGE = "python3-pymysql"
-REPLICATION_PACKAGES = {
-    "mariadb": (*MARIADB_PACKAGES, CLIENT_PACKAGE, "socat", TIME_ZONE_PACKAGE),
-    "mysql": (*MYSQL_PACKAGES, CLIENT_PACKAGE, TIME_ZONE_PACKAGE),
-}
 DISK_GUARD = "cluster-room"  # the unit that stops a database server before its disk is full
 
 
@@ -41,26 +32,16 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     if variables := spare_vars(topology, node):
         yield Role("spare", variables)
     if variables := galera_vars(topology, node):
-        yield Role(
-            "galera",
-            variables,
-            ("galera-4", *MARIADB_PACKAGES, "socat", TIME_ZONE_PACKAGE),
-            ("mariadb", DISK_GUARD),
-        )
+        yield Role("galera", variables, ("galera",), ("mariadb", DISK_GUARD))
     if variables := garbd_vars(topology, node):
-        yield Role("garbd", variables, ("galera-arbitrator-4",), ("garb",))
+        yield Role("garbd", variables, ("garbd",), (platform_of(topology, node).names.garbd_unit,))
     if variables := group_replication_vars(topology, node):
-        yield Role(
-            "group_replication",
-            variables,
-            (*MYSQL_PACKAGES, CLIENT_PACKAGE, TIME_ZONE_PACKAGE),
-            ("mysql", DISK_GUARD),
-        )
+        yield Role("group_replication", variables, ("group_replication",), ("mysql", DISK_GUARD))
     if variables := replication_vars(topology, node):
         engine = variables["replication_engine"]
-        yield Role("replication", variables, REPLICATION_PACKAGES[engine], (engine,))
+        yield Role("replication", variables, (f"replication/{engine}",), (engine,))
     if variables := doorbell_vars(topology, node):
-        yield Role("doorbell", variables, (CLIENT_PACKAGE,), ("cluster-doorbell",))
+        yield Role("doorbell", variables, ("doorbell",), ("cluster-doorbell",))
 
 
 def log_files(topology: Topology, node: str) -> Iterator[tuple[str, str]]:

@@ -15,7 +15,7 @@ from cluster_cli.contract.picture import (
 from cluster_cli.contract.secret_names import database_account
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.database.replication_node import format_delay
-from cluster_cli.services.database.server_options import TIME_ZONE_PACKAGE, server_options
+from cluster_cli.services.database.server_options import server_options
 from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.backup import SOURCE_PORT
 from cluster_cli.topology.database_copies import standby_databases
@@ -64,9 +64,8 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for nodes that are standbys."""
     if variables := standby_vars(cluster.topology, node):
         names = [entry["name"] for entry in variables["standby_databases"]]
-        packages = ("mariadb-backup", "mariadb-client", "mariadb-server", "python3-pymysql", TIME_ZONE_PACKAGE)
         units = tuple(f"{unit}@{name}" for name in names for unit in ("mariadb", "cluster-standby"))
-        yield Role("standby", variables, packages, units, tuple(METRICS_FILE.format(name) for name in names))
+        yield Role("standby", variables, ("standby",), units, tuple(METRICS_FILE.format(name) for name in names))
 
 
 def picture(topology: Topology) -> Iterator[Group | Link]:

@@ -10,7 +10,7 @@ from cluster_cli.services.firewall.variables import firewall_vars
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for every node. If the firewall is disabled, the role removes the firewall."""
     units = ("cluster-firewall",) if cluster.topology.firewall.enabled else ()
-    yield Role("firewall", firewall_vars(cluster, node), ("nftables",), units)
+    yield Role("firewall", firewall_vars(cluster, node), ("firewall",), units)
 
 
 FIREWALL = Service(

@@ -10,7 +10,7 @@ from cluster_cli.services.hardening.variables import hardening_vars
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for every node, unless hardening is disabled."""
     if variables := hardening_vars(cluster, node):
-        yield Role("hardening", variables, ("libpam-passwdqc", "unattended-upgrades"))
+        yield Role("hardening", variables, ("hardening",))
 
 
 HARDENING = Service(

@@ -18,10 +18,6 @@ from cluster_cli.topology.by_node import balancer_of
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import BALANCER_PORT
 
-PACKAGES = {
-    "haproxy": ("ca-certificates", "haproxy", "socat"),
-    "nginx": ("ca-certificates", "nginx-light", "libnginx-mod-stream"),
-}
 CONFIG_CHECKS = {
     "haproxy": ("haproxy", "-c", "-q", "-f", "/etc/haproxy/haproxy.cfg"),
     "nginx": ("nginx", "-t", "-q"),
@@ -32,7 +28,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for the nodes of load balancers. The role is named after the engine."""
     for engine, engine_vars in balancer_vars(cluster.topology, node, cluster.access).items():
         variables = {**engine_vars, **haproxy_metrics_vars(cluster.topology, node)}
-        yield Role(engine, variables, PACKAGES[engine], (engine,))
+        yield Role(engine, variables, (engine,), (engine,))
 
 
 def restartable_units(topology: Topology, node: str) -> Iterator[RestartableUnit]:

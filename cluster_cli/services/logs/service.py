@@ -28,7 +28,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         enabled_by_unit = {SENDER: True, RECEIVER: variables["logs_receives"], SHIPPER: variables["logs_ship"]}
         units = tuple(unit for unit, enabled in enabled_by_unit.items() if enabled)
         files = tuple(metrics_files(cluster.topology, node))
-        yield Role("logs", variables, ("logrotate", "rsyslog", "rsyslog-relp"), units, files)
+        yield Role("logs", variables, ("logs",), units, files)
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:

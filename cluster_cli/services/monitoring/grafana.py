@@ -14,10 +14,10 @@ from cluster_cli.services.monitoring.variables import address_vars, tls_vars
 from cluster_cli.topology.addresses import traffic_addresses
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import GRAFANA_PORT, MONITORING_ACCOUNT, PROMETHEUS_PORT
+from cluster_cli.topology.platforms import platform_of
 from cluster_cli.topology.sources import operator_sources
 
 Vars = dict[str, Any]
-PACKAGE = "grafana"
 
 
 def serves_grafana(topology: Topology, node: str) -> bool:
@@ -71,7 +71,8 @@ def package_repository_vars(topology: Topology, access: Access, node: str) -> Va
     if not name:
         return {}
     variables = repository_vars(access, name, topology.system.repositories[name])
-    return variables if variables["packages"] else variables | {"packages": [PACKAGE], "priority": 990}
+    packages = platform_of(topology, node).package_names("grafana")
+    return variables if variables["packages"] else variables | {"packages": packages, "priority": 990}
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:

@@ -45,13 +45,13 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     }.items():
         program = "prometheus" if role == "prometheus" else f"prometheus-{role.replace('_', '-')}"
         if variables:
-            yield Role(role, variables, (program,), (program,))
+            yield Role(role, variables, (role,), (program,))
 
 
 def on_node_last(cluster: Cluster, node: str, roles: Sequence[Role]) -> Iterator[Role]:
     """Yield the role `node_exporter`. It comes last, because it reports the state of the node's other roles."""
     if variables := node_exporter_vars(cluster.topology, node, roles):
-        yield Role("node_exporter", variables, (EXPORTER,), (EXPORTER, "cluster-metrics"))
+        yield Role("node_exporter", variables, ("node_exporter",), (EXPORTER, "cluster-metrics"))
 
 
 def metrics(topology: Topology) -> Iterator[Target]:

@@ -44,15 +44,15 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             (SERVER_UNIT, *([BRICK_METRICS_UNIT] if monitored else [])),
             (BRICK_METRICS,) if monitored else (),
         )
-        yield Role("glusterfs", variables, ("glusterfs-server",), units, files)
+        yield Role("glusterfs", variables, ("glusterfs",), units, files)
     if variables := share_mounts_vars(cluster.topology, node):
         files = (MOUNT_METRICS,) if cluster.topology.monitoring else ()
-        yield Role("share_mounts", variables, ("glusterfs-client",), (ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT), files)
+        yield Role("share_mounts", variables, ("share_mounts",), (ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT), files)
     if variables := nfs_ganesha_vars(cluster.topology, node):
         yield Role(
             "nfs_ganesha",
             variables,
-            ("nfs-ganesha", "nfs-ganesha-gluster"),
+            ("nfs_ganesha",),
             (NFS_UNIT,),
             disables=("nfs-ganesha", "nfs-ganesha-lock", "rpcbind"),
             conflicts=("nfs-server",),

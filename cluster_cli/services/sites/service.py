@@ -46,7 +46,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         }
         metrics = tuple(f"{REPORT_DIRECTORY}/{pair.first}.prom" for pair in node_pairs if node in pair.data_nodes)
         copies_files = any(pair.is_share and node in pair.data_nodes for pair in node_pairs)
-        packages = ("python3-pymysql", *(("rsync", "socat") if copies_files else ()))
+        packages = ("sites", "sites/files") if copies_files else ("sites",)
         yield Role("sites", variables, packages, (UNIT, LEASE_GUARD) if copies_files else (UNIT,), metrics)
 
 

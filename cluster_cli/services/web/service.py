@@ -29,7 +29,6 @@ from cluster_cli.topology.sources import (
     web_nodes_using,
 )
 
-PACKAGES = {"nginx": ("nginx-light",), "apache": ("apache2",)}
 UNITS = {"nginx": "nginx", "apache": "apache2"}
 PHP_UNIT = "cluster-php"
 CONFIG_CHECKS = {"nginx": ("nginx", "-t", "-q"), "apache": ("apache2ctl", "-t")}
@@ -41,9 +40,9 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     if variables := web_vars(cluster.topology, cluster.access, node):
         engine = variables["web_engine"]
         php = [site["php"] for site in variables["web_sites"] if "php" in site]
-        extensions = sorted({f"php-{name}" for row in php for name in ("fpm", *row["extensions"])})
+        extensions = sorted({f"web/php:{name}" for row in php for name in ("fpm", *row["extensions"])})
         units = (UNITS[engine], PHP_UNIT) if php else (UNITS[engine],)
-        yield Role("web", variables, (*PACKAGES[engine], *extensions), units)
+        yield Role("web", variables, (f"web/{engine}", *extensions), units)
 
 
 def restartable_units(topology: Topology, node: str) -> Iterator[RestartableUnit]:

@@ -1,4 +1,4 @@
 ---
 - name: Install Alertmanager
   cluster.core.packages:
-    name: "{{ __alertmanager_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'alertmanager') }}"

@@ -1,7 +1,6 @@
 ---
-__alertmanager_packages: [prometheus-alertmanager]
 __alertmanager_service: prometheus-alertmanager
-__alertmanager_arguments: /etc/default/prometheus-alertmanager
+__alertmanager_arguments: "{{ lookup('cluster.core.platform', 'options_folder') }}/prometheus-alertmanager"
 __alertmanager_config: /etc/prometheus/alertmanager.yml
 __alertmanager_web_config: /etc/prometheus/alertmanager-web.yml
 __alertmanager_gossip_config: /etc/prometheus/alertmanager-gossip.yml

@@ -1,6 +1,4 @@
 ---
-__audit_packages: [logrotate, rsyslog, rsyslog-relp]
-
 # In a container, the role skips auditd, because the kernel refuses auditd's requests (see audit_netlink_ok() in kernel/audit.c).
 __audit_in_container: >-
   {{ ansible_facts['virtualization_role'] == 'guest'

@@ -1,8 +1,4 @@
 ---
-__backup_packages:
-  mariadb: [mariadb-backup, mariadb-client, mariadb-server, python3-pymysql, restic]
-  mysql: [mysql-client, mysql-server, python3-pymysql, restic]
-
 # These units are masked, so that no server runs unless the backup program starts one for a restore test.
 __backup_masked_units:
   mariadb: [mariadb.service, mariadb.socket, mariadb-extra.socket]

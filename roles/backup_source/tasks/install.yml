@@ -1,4 +1,4 @@
 ---
 - name: Install the packages
   cluster.core.packages:
-    name: "{{ __backup_source_packages[backup_source_engine] }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'backup_source/' ~ backup_source_engine) }}"

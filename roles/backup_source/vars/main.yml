@@ -1,8 +1,4 @@
 ---
-__backup_source_packages:
-  mariadb: [mariadb-backup, python3-pymysql]
-  mysql: [python3-pymysql]
-
 # MySQL writes each backup to this directory before it is sent. The server's AppArmor profile allows writes there.
 __backup_source_staging_dirs:
   mariadb: []

@@ -2,7 +2,7 @@
 - name: Create the administrator's account
   ansible.builtin.user:
     name: "{{ base_admin_user }}"
-    groups: [sudo]
+    groups: ["{{ lookup('cluster.core.platform', 'admin_group') }}"]
     append: true
     shell: /bin/bash
   when: not (__base_state.stdout | from_json).admin.exists

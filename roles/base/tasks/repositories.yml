@@ -1,11 +1,11 @@
 ---
 # The role `grafana` also uses this file, to add Grafana's package repository.
-- name: Write the signing keys and APT preferences of package repositories
+- name: Write the signing keys and preferences of package repositories
   cluster.core.managed_files:
-    files: "{{ __base_repository_keys_and_pins }}"
+    files: "{{ __base_repository_files | map('first') | flatten }}"
   when: base_repositories | length > 0
 
 - name: Add package repositories whose index has a valid signature
   cluster.core.managed_files:
-    files: "{{ __base_repository_sources }}"
+    files: "{{ __base_repository_files | map('last') | flatten }}"
   when: base_repositories | length > 0

@@ -1,9 +1,9 @@
 ---
 # Timezones other than UTC and locales other than C need additional packages.
 __base_packages: >-
-  {{ (base_packages + ['sudo']
-     + (['tzdata'] if base_timezone not in ['UTC', 'Etc/UTC', 'Universal', 'Zulu'] else [])
-     + (['locales'] if base_locale not in ['C', 'C.UTF-8', 'POSIX'] else [])) | unique }}
+  {{ (base_packages + lookup('cluster.core.platform', 'packages', 'base',
+        *((['base/time_zones'] if base_timezone not in ['UTC', 'Etc/UTC', 'Universal', 'Zulu'] else [])
+          + (['base/locales'] if base_locale not in ['C', 'C.UTF-8', 'POSIX'] else [])))) | unique }}
 
 # The request that is passed, as JSON, to the program preparation.node.
 __base_request:
@@ -14,6 +14,8 @@ __base_request:
   sysctl: "{{ base_sysctl }}"
   timezone: "{{ base_timezone }}"
   locale: "{{ base_locale }}"
+  locale_file: "{{ lookup('cluster.core.platform', 'locale_file') }}"
+  admin_group: "{{ lookup('cluster.core.platform', 'admin_group') }}"
   units: "{{ base_units }}"
   removable_units: "{{ base_removable_units }}"
   admin_user: "{{ base_admin_user }}"
@@ -23,31 +25,11 @@ __base_request:
   clock_tolerance: "{{ base_clock_tolerance | int }}"
   now: "{{ now().timestamp() }}"
 
-# Signing keys and APT preferences of the repositories. Preferences limit a repository to the packages that the topology lists for it.
-__base_repository_keys_and_pins: >-
+# For each repository, the files that are written first, and the files that are then checked.
+__base_repository_files: >-
   {%- set found = [] -%}
   {%- for each in base_repositories -%}
-  {%- set _ = found.append({'path': '/etc/apt/keyrings/cluster-%s.asc' % each.name,
-                            'content': lookup('ansible.builtin.file', each.key) ~ '\n'}) -%}
-  {%- set _ = found.append({'path': '/etc/apt/preferences.d/cluster-%s.pref' % each.name,
-                            'content': lookup('cluster.core.template', 'repository.pref.j2',
-                                              template_vars={'repository': each}),
-                            'state': 'present' if each.packages else 'absent'}) -%}
-  {%- endfor -%}
-  {{ found }}
-
-# Succeeds if the index of a repository can be downloaded and has a valid signature. Otherwise, APT reports the reason.
-__base_repository_check: >-
-  apt-get update -q --error-on=any -o Dir::Etc::SourceList=%s -o Dir::Etc::SourceParts=- -o APT::Get::List-Cleanup=0
-  -o Acquire::Retries=1 -o Acquire::http::Timeout=20 -o Acquire::https::Timeout=20
-
-__base_repository_sources: >-
-  {%- set found = [] -%}
-  {%- for each in base_repositories -%}
-  {%- set _ = found.append({'path': '/etc/apt/sources.list.d/cluster-%s.sources' % each.name,
-                            'content': lookup('cluster.core.template', 'repository.sources.j2',
-                                              template_vars={'repository': each}),
-                            'validate': __base_repository_check}) -%}
+  {%- set _ = found.append(lookup('cluster.core.platform', 'repository', each)) -%}
   {%- endfor -%}
   {{ found }}
 
@@ -56,8 +38,6 @@ __base_obsolete_repository_files: >-
   {%- set found = [] -%}
   {%- for name in (__base_state.stdout | from_json).repositories
      | difference(base_repositories | map(attribute='name') | list + base_repositories_of_roles) -%}
-  {%- for path in ['sources.list.d/cluster-%s.sources', 'preferences.d/cluster-%s.pref', 'keyrings/cluster-%s.asc'] -%}
-  {%- set _ = found.append({'path': '/etc/apt/' ~ path % name, 'state': 'absent'}) -%}
+  {%- set _ = found.append(lookup('cluster.core.platform', 'repository', {'name': name}) | reverse | list) -%}
   {%- endfor -%}
-  {%- endfor -%}
-  {{ found }}
+  {{ found | flatten | map('combine', {'state': 'absent'}) | list }}

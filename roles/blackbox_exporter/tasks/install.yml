@@ -1,4 +1,4 @@
 ---
 - name: Install blackbox_exporter
   cluster.core.packages:
-    name: "{{ __blackbox_exporter_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'blackbox_exporter') }}"

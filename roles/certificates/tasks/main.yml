@@ -1,7 +1,7 @@
 ---
 - name: Install the library that creates keys and signing requests
   cluster.core.packages:
-    name: "{{ __certificates_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'certificates') }}"
 
 - name: Issue and renew certificates
   cluster.core.certificates:

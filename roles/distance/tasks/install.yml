@@ -1,4 +1,4 @@
 ---
 - name: Install iptables
   cluster.core.packages:
-    name: "{{ __distance_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'distance') }}"

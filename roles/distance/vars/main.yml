@@ -1,5 +1,4 @@
 ---
-__distance_packages: [iptables]
 __distance_service: cluster-distance
 __distance_unit: /etc/systemd/system/cluster-distance.service
 __distance_program: /usr/local/lib/cluster/distance

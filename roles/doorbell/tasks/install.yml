@@ -1,4 +1,4 @@
 ---
 - name: Install the client library for the database server
   cluster.core.packages:
-    name: "{{ __doorbell_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'doorbell') }}"

@@ -1,5 +1,4 @@
 ---
-__doorbell_packages: [python3-pymysql]
 __doorbell_service: cluster-doorbell
 __doorbell_user: cluster-doorbell
 __doorbell_program: /usr/local/lib/cluster/database-doorbell

@@ -1,4 +1,4 @@
 ---
 - name: Install etcd
   cluster.core.packages:
-    name: "{{ __etcd_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'etcd') }}"

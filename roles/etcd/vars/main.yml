@@ -1,6 +1,4 @@
 ---
-__etcd_packages: [etcd-client, etcd-server]
-
 __etcd_program: /usr/local/lib/cluster/etcd
 __etcd_settings: /etc/cluster/etcd/settings.json
 __etcd_environment: /etc/cluster/etcd/etcd.env

@@ -1,5 +1,5 @@
 ---
 - name: Install nftables
   cluster.core.packages:
-    name: "{{ __firewall_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'firewall') }}"
   when: firewall_enabled

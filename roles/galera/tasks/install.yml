@@ -6,5 +6,5 @@
 
 - name: Install MariaDB and Galera
   cluster.core.packages:
-    name: "{{ __galera_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'galera') }}"
   register: __galera_packages_result

@@ -1,6 +1,4 @@
 ---
-__galera_packages: [galera-4, mariadb-backup, mariadb-client, mariadb-server, socat, tzdata]
-
 # Whether the packages are installed. This can be false only in check mode, before the first real run.
 __galera_installed: "{{ not ansible_check_mode or __galera_packages_result['missing'] | length == 0 }}"
 

@@ -5,5 +5,5 @@
       - path: "{{ __garbd_config }}"
         content: "{{ lookup('cluster.core.template', 'garb.j2') }}"
         validate: bash -n %s
-      - path: /etc/systemd/system/garb.service.d/50-cluster.conf
+      - path: /etc/systemd/system/{{ __garbd_unit }}.service.d/50-cluster.conf
         content: "{{ lookup('cluster.core.template', 'drop-in.conf.j2') }}"

@@ -1,4 +1,4 @@
 ---
 - name: Install the arbiter
   cluster.core.packages:
-    name: "{{ __garbd_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'garbd') }}"

@@ -1,6 +1,6 @@
 ---
-__garbd_packages: [galera-arbitrator-4]
-__garbd_config: /etc/default/garb
+__garbd_unit: "{{ lookup('cluster.core.platform', 'garbd_unit') }}"
+__garbd_config: "{{ lookup('cluster.core.platform', 'options_folder') }}/garb"
 __garbd_options:
   - gmcast.listen_addr=ssl://{{ garbd_address }}:4567
   - socket.ssl=yes
@@ -17,4 +17,4 @@ __garbd_options:
 
 # Succeeds if the arbiter is running and is connected to a member of the group.
 __garbd_healthy: >-
-  systemctl is-active --quiet garb && ss -Hnt state established '( sport = :4567 or dport = :4567 )' | grep -q .
+  systemctl is-active --quiet {{ __garbd_unit }} && ss -Hnt state established '( sport = :4567 or dport = :4567 )' | grep -q .

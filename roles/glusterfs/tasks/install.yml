@@ -1,4 +1,4 @@
 ---
 - name: Install GlusterFS
   cluster.core.packages:
-    name: "{{ __glusterfs_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'glusterfs') }}"

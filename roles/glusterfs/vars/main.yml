@@ -1,5 +1,4 @@
 ---
-__glusterfs_packages: [glusterfs-server]
 __glusterfs_settings: /etc/cluster/glusterfs.json
 __glusterfs_config: /etc/glusterfs/glusterd.vol
 __glusterfs_drop_in: /etc/systemd/system/glusterd.service.d/50-cluster.conf

@@ -11,7 +11,7 @@
   block:
     - name: Install the Grafana package
       cluster.core.packages:
-        name: "{{ __grafana_packages }}"
+        name: "{{ lookup('cluster.core.platform', 'packages', 'grafana') }}"
   rescue:
     - name: Report that the Grafana package is not available
       ansible.builtin.fail:

@@ -1,5 +1,4 @@
 ---
-__grafana_packages: [grafana]
 __grafana_service: grafana-server
 __grafana_user: grafana
 __grafana_config: /etc/grafana/grafana.ini

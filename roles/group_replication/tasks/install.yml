@@ -6,5 +6,5 @@
 
 - name: Install MySQL
   cluster.core.packages:
-    name: "{{ __group_replication_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'group_replication') }}"
   register: __group_replication_packages_result

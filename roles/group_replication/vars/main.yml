@@ -1,6 +1,4 @@
 ---
-__group_replication_packages: [mysql-client, mysql-server, python3-pymysql, tzdata]
-
 # Whether MySQL is installed. This is false only in check mode, before the first real run.
 __group_replication_installed: "{{ not ansible_check_mode or __group_replication_packages_result['missing'] | length == 0 }}"
 

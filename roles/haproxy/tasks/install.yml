@@ -1,5 +1,5 @@
 ---
 - name: Install haproxy
   cluster.core.packages:
-    name: "{{ __haproxy_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'haproxy') }}"
   register: __haproxy_packages_result

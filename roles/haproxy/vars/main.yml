@@ -1,6 +1,4 @@
 ---
-__haproxy_packages: [ca-certificates, haproxy, socat]
-
 __haproxy_config: "{{ lookup('cluster.core.template', 'haproxy.cfg.j2') }}"
 
 # A hash of this configuration. The running haproxy returns the hash at /healthz, so the role notices a failed reload.
@@ -36,7 +34,7 @@ __haproxy_password_file: /etc/haproxy/passwords
 
 # CA certificates for verifying backend servers that use TLS.
 __haproxy_ca_directory: /etc/haproxy/authorities
-__haproxy_system_ca_file: /etc/ssl/certs/ca-certificates.crt
+__haproxy_system_ca_file: "{{ lookup('cluster.core.platform', 'ca_bundle') }}"
 
 # The files that haproxy.cfg refers to.
 __haproxy_helper_files: >-

@@ -23,15 +23,15 @@
         content: "{{ lookup('cluster.core.template', 'profile.sh.j2') }}"
         validate: sh -n %s
     __hardening_update_files:
-      - path: /etc/apt/apt.conf.d/52cluster-updates
-        content: "{{ lookup('cluster.core.template', 'updates.conf.j2') }}"
-        validate: apt-config -c %s dump
+      - path: "{{ lookup('cluster.core.platform', 'updates_config') }}"
+        content: "{{ lookup('cluster.core.template', __hardening_family ~ '/updates.conf.j2') }}"
+        validate: "{{ lookup('cluster.core.platform', 'updates_check') }}"
       - path: "{{ __hardening_timer_drop_in }}"
         content: "{{ lookup('cluster.core.template', 'timer.conf.j2') }}"
         validate: "{{ __hardening_check_time }}"
         state: "{{ 'present' if hardening_updates['enabled'] else 'absent' }}"
-      - path: /etc/systemd/system/apt-daily-upgrade.service.d/50-cluster.conf
-        content: "{{ lookup('cluster.core.template', 'updates-service.conf.j2') }}"
+      - path: /etc/systemd/system/{{ __hardening_updates_unit }}.service.d/50-cluster.conf
+        content: "{{ lookup('cluster.core.template', __hardening_family ~ '/updates-service.conf.j2') }}"
         state: "{{ 'present' if hardening_updates['enabled'] else 'absent' }}"
     __hardening_restart_program: >-
       {{ lookup('cluster.core.program', 'hardening.restart_outdated', path=__hardening_program_directory ~ '/restart-outdated')

@@ -1,23 +1,20 @@
 ---
-# passwdqc rejects weak passwords, in case someone sets a password for an account.
-__hardening_packages: [libpam-passwdqc, unattended-upgrades]
-
-# This package loads Debian's AppArmor profiles. It is installed only if the kernel has AppArmor.
-__hardening_apparmor_packages: [apparmor]
-
 __hardening_sysctl_file: /etc/sysctl.d/80-cluster-hardening.conf
 __hardening_program_directory: /usr/local/lib/cluster
-__hardening_timer: apt-daily-upgrade.timer
+__hardening_updates_unit: "{{ lookup('cluster.core.platform', 'updates_unit') }}"
+__hardening_timer: "{{ __hardening_updates_unit }}.timer"
+__hardening_family: "{{ lookup('cluster.core.platform', 'family') }}"
 # Succeeds if the time in the drop-in is valid. systemd ignores an invalid time, so updates would never be installed.
 __hardening_check_time: >-
   sh -c 'systemd-analyze calendar "$(sed -n "s/^OnCalendar=\(..*\)/\1/p" "$0")" >/dev/null' %s
-__hardening_timer_drop_in: /etc/systemd/system/apt-daily-upgrade.timer.d/50-cluster.conf
+__hardening_timer_drop_in: /etc/systemd/system/{{ __hardening_timer }}.d/50-cluster.conf
 
 # Argument of the program hardening.node.
 __hardening_request:
-  packages: "{{ __hardening_packages }}"
-  apparmor_packages: "{{ __hardening_apparmor_packages }}"
+  packages: "{{ lookup('cluster.core.platform', 'packages', 'hardening') }}"
+  apparmor_packages: "{{ lookup('cluster.core.platform', 'packages', 'hardening/apparmor') }}" # only if the kernel has AppArmor
   admin_user: "{{ hardening_admin_user }}"
+  admin_group: "{{ lookup('cluster.core.platform', 'admin_group') }}"
   sysctl: "{{ hardening_sysctl }}"
   sysctl_file: "{{ __hardening_sysctl_file }}"
   login_defs:

@@ -1,4 +1,4 @@
 ---
 - name: Install keepalived
   cluster.core.packages:
-    name: "{{ __keepalived_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'keepalived') }}"

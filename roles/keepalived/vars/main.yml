@@ -1,5 +1,4 @@
 ---
-__keepalived_packages: [keepalived]
 __keepalived_user: keepalived_script
 __keepalived_library: /usr/local/lib/keepalived
 __keepalived_config: /etc/keepalived/keepalived.conf

@@ -1,4 +1,4 @@
 ---
 - name: Install rsyslog and logrotate
   cluster.core.packages:
-    name: "{{ __logs_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'logs') }}"

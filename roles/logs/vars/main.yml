@@ -1,6 +1,4 @@
 ---
-__logs_packages: [logrotate, rsyslog, rsyslog-relp]
-
 __logs_sender: cluster-log-sender
 __logs_sender_config: /etc/cluster/logs/sender.conf
 __logs_sender_unit: /etc/systemd/system/cluster-log-sender.service
@@ -29,7 +27,8 @@ __logs_security_folder: /var/log/cluster/security
 # authpriv are security logs as well.
 __logs_security_files:
   - {service: auditd, path: /var/log/audit/audit.log}
-  - {service: dpkg, path: /var/log/dpkg.log}
+  - service: "{{ lookup('cluster.core.platform', 'package_log') | basename | splitext | first }}"
+    path: "{{ lookup('cluster.core.platform', 'package_log') }}"
 # Command that validates a configuration. rsyslogd requires every directory in the configuration to exist, but systemd creates
 # some of them only when the unit starts. The command therefore substitutes directories that always exist.
 __logs_check: >-

@@ -1,4 +1,4 @@
 ---
 - name: Install Memcached
   cluster.core.packages:
-    name: "{{ __memcached_packages + (__memcached_sasl_packages if memcached_accounts else []) }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'memcached', *(['memcached/sasl'] if memcached_accounts else [])) }}"

@@ -1,6 +1,4 @@
 ---
-__memcached_packages: [memcached]
-__memcached_sasl_packages: [libsasl2-modules, sasl2-bin]
 __memcached_folder: /etc/cluster/memcached
 __memcached_settings: "{{ __memcached_folder }}/node.json"
 __memcached_program: /usr/local/lib/cluster/memcached

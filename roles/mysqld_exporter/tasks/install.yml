@@ -1,4 +1,4 @@
 ---
 - name: Install mysqld_exporter
   cluster.core.packages:
-    name: "{{ __mysqld_exporter_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'mysqld_exporter') }}"

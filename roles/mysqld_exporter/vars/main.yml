@@ -1,7 +1,6 @@
 ---
-__mysqld_exporter_packages: [prometheus-mysqld-exporter]
 __mysqld_exporter_service: prometheus-mysqld-exporter
-__mysqld_exporter_arguments: /etc/default/prometheus-mysqld-exporter
+__mysqld_exporter_arguments: "{{ lookup('cluster.core.platform', 'options_folder') }}/prometheus-mysqld-exporter"
 __mysqld_exporter_web: /etc/prometheus/mysqld-exporter-web.yml
 __mysqld_exporter_client: /etc/prometheus/mysqld-exporter.cnf
 __mysqld_exporter_sandbox: /etc/systemd/system/prometheus-mysqld-exporter.service.d/40-sandbox.conf

@@ -1,4 +1,4 @@
 ---
 - name: Install the NFS server
   cluster.core.packages:
-    name: "{{ __nfs_ganesha_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'nfs_ganesha') }}"

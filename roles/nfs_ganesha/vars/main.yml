@@ -1,5 +1,4 @@
 ---
-__nfs_ganesha_packages: [nfs-ganesha, nfs-ganesha-gluster]
 __nfs_ganesha_unit: cluster-nfs
 __nfs_ganesha_folder: /etc/systemd/system
 __nfs_ganesha_config: /etc/cluster/ganesha.conf

@@ -6,12 +6,12 @@
     __nginx_config_files:
       - path: "{{ __nginx_status_users[0] }}" # nginx reads this file for each request, so a change needs no reload
         content: "stats:{{ __nginx_status_passwords[0] | cluster.core.ssha }}\n"
-        group: www-data
+        group: "{{ lookup('cluster.core.platform', 'nginx_user') }}"
         mode: "0640"
         secret: true
       - path: "{{ __nginx_status_users[1] }}"
         content: "stats:{{ __nginx_status_passwords[-1] | cluster.core.ssha }}\n"
-        group: www-data
+        group: "{{ lookup('cluster.core.platform', 'nginx_user') }}"
         mode: "0640"
         secret: true
         state: "{{ 'present' if __nginx_status_passwords | length > 1 else 'absent' }}"

@@ -1,5 +1,5 @@
 ---
 - name: Install nginx
   cluster.core.packages:
-    name: "{{ __nginx_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'nginx') }}"
   register: __nginx_packages_result

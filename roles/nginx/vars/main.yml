@@ -1,6 +1,4 @@
 ---
-__nginx_packages: [ca-certificates, nginx-light, libnginx-mod-stream]
-
 __nginx_config: "{{ lookup('cluster.core.template', 'nginx.conf.j2') }}"
 
 # A checksum of this configuration. nginx returns the checksum at /healthz, so that the role can detect a failed reload.
@@ -25,7 +23,7 @@ __nginx_pages: /etc/nginx/pages
 
 # CA certificates for verifying backend servers that use TLS.
 __nginx_ca_directory: /etc/nginx/authorities
-__nginx_system_authorities: /etc/ssl/certs/ca-certificates.crt
+__nginx_system_authorities: "{{ lookup('cluster.core.platform', 'ca_bundle') }}"
 
 # The files to which nginx.conf refers.
 __nginx_helper_files: >-

@@ -1,4 +1,4 @@
 ---
 - name: Install node_exporter
   cluster.core.packages:
-    name: "{{ __node_exporter_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'node_exporter') }}"

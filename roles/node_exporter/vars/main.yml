@@ -1,7 +1,6 @@
 ---
-__node_exporter_packages: [prometheus-node-exporter]
 __node_exporter_service: prometheus-node-exporter
-__node_exporter_arguments: /etc/default/prometheus-node-exporter
+__node_exporter_arguments: "{{ lookup('cluster.core.platform', 'options_folder') }}/prometheus-node-exporter"
 __node_exporter_web: /etc/prometheus/node-exporter-web.yml
 __node_exporter_sandbox: /etc/systemd/system/prometheus-node-exporter.service.d/40-sandbox.conf
 __node_exporter_metrics_folder: /var/lib/prometheus/node-exporter

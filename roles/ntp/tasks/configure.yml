@@ -18,19 +18,19 @@
           {% for key in __ntp_keys | sort(attribute='number') %}
           {{ key.number }} SHA256 HEX:{{ key.value }}
           {% endfor %}
-        group: _chrony
+        group: "{{ lookup('cluster.core.platform', 'chrony_group') }}"
         mode: "0640"
         secret: true
-      - path: /etc/chrony/chrony.conf
+      - path: "{{ __ntp_config }}"
         content: "{{ lookup('cluster.core.template', 'chrony.conf.j2') }}"
         validate: chronyd -p -f %s
-      - path: /etc/default/chrony
+      - path: "{{ __ntp_options }}"
         content: |
           # Managed by cluster (role ntp). -F 1: system call filter; -x: do not set the clock.
           DAEMON_OPTS="-F 1{{ ' -x' if __ntp_in_container else '' }}"
-      - path: /etc/systemd/system/chrony.service.d/40-sandbox.conf
+      - path: /etc/systemd/system/{{ __ntp_unit }}.service.d/40-sandbox.conf
         content: "{{ lookup('cluster.core.template', 'sandbox.conf.j2') }}"
-      - path: /etc/systemd/system/chrony.service.d/10-cluster.conf
+      - path: /etc/systemd/system/{{ __ntp_unit }}.service.d/10-cluster.conf
         # Debian's unit starts only if it has the capability to set the clock, and some containers lack that capability. In a
         # container, this file removes the condition, because chronyd -x does not set the clock.
         content: |

@@ -1,4 +1,4 @@
 ---
 - name: Install chrony
   cluster.core.packages:
-    name: "{{ __ntp_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'ntp') }}"

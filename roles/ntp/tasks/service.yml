@@ -1,11 +1,11 @@
 ---
 - name: Run chrony
   cluster.core.service_config:
-    service: chrony
+    service: "{{ __ntp_unit }}"
     config: ["{{ __ntp_key_file }}"] # the only file that chronyd can reload without a restart
     restart_config:
-      - /etc/chrony/chrony.conf
-      - /etc/default/chrony
-      - /etc/systemd/system/chrony.service.d
-    check: chronyd -p -f /etc/chrony/chrony.conf
+      - "{{ __ntp_config }}"
+      - "{{ __ntp_options }}"
+      - /etc/systemd/system/{{ __ntp_unit }}.service.d
+    check: chronyd -p -f {{ __ntp_config }}
     healthy: chronyc -n tracking

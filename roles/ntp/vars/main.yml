@@ -1,13 +1,14 @@
 ---
-__ntp_packages: [chrony]
-
 # A container shares the clock of its host, so chronyd only measures it there (-x).
 __ntp_in_container: >-
   {{ ansible_facts['virtualization_role'] == 'guest'
      and ansible_facts['virtualization_type']
      in ['podman', 'docker', 'container', 'containerd', 'lxc', 'systemd-nspawn'] }}
 
-__ntp_key_file: /etc/chrony/cluster.keys
+__ntp_unit: "{{ lookup('cluster.core.platform', 'chrony_unit') }}"
+__ntp_config: "{{ lookup('cluster.core.platform', 'chrony_config') }}"
+__ntp_options: "{{ lookup('cluster.core.platform', 'chrony_options') }}"
+__ntp_key_file: "{{ lookup('cluster.core.platform', 'chrony_keys') }}"
 
 # The valid keys, the current one first. While the key is rotated, there are two. The number of a key never changes.
 __ntp_keys: "{{ lookup('cluster.core.secret', 'ntp_key', valid=true, numbered=true) }}"

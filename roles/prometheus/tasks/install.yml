@@ -1,4 +1,4 @@
 ---
 - name: Install Prometheus
   cluster.core.packages:
-    name: "{{ __prometheus_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'prometheus') }}"

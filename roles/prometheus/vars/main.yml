@@ -1,7 +1,6 @@
 ---
-__prometheus_packages: [prometheus]
 __prometheus_service: prometheus
-__prometheus_arguments: /etc/default/prometheus
+__prometheus_arguments: "{{ lookup('cluster.core.platform', 'options_folder') }}/prometheus"
 __prometheus_config: /etc/prometheus/prometheus.yml
 __prometheus_rules: /etc/prometheus/cluster-rules.yml
 # The configuration refers to the rules file by a glob pattern, because promtool fails if a literal path does not exist.

@@ -1,4 +1,4 @@
 ---
 - name: Install the server and Sentinel
   cluster.core.packages:
-    name: "{{ __redis_packages[redis_engine] }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'redis:' ~ redis_engine) }}"

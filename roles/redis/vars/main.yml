@@ -1,8 +1,4 @@
 ---
-__redis_packages:
-  redis: [redis-sentinel, redis-server, redis-tools]
-  valkey: [valkey-sentinel, valkey-server, valkey-tools]
-
 __redis_server: cluster-cache
 __redis_sentinel: cluster-sentinel
 __redis_reporter: cluster-cache-metrics

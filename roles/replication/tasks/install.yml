@@ -6,5 +6,5 @@
 
 - name: Install the server and the tools that copy its data
   cluster.core.packages:
-    name: "{{ __replication_packages[replication_engine] }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'replication/' ~ replication_engine) }}"
   register: __replication_packages_result

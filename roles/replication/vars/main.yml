@@ -1,8 +1,4 @@
 ---
-__replication_packages:
-  mariadb: [mariadb-backup, mariadb-client, mariadb-server, python3-pymysql, socat, tzdata]
-  mysql: [mysql-client, mysql-server, python3-pymysql, tzdata]
-
 # Whether the packages are installed. This is false only in check mode on a node where the role has never run.
 __replication_installed: "{{ not ansible_check_mode or __replication_packages_result['missing'] | length == 0 }}"
 

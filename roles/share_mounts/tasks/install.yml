@@ -1,4 +1,4 @@
 ---
 - name: Install the GlusterFS client
   cluster.core.packages:
-    name: "{{ __share_mounts_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'share_mounts') }}"

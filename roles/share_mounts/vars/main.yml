@@ -1,5 +1,4 @@
 ---
-__share_mounts_packages: [glusterfs-client]
 __share_mounts_anchor: cluster-shares
 __share_mounts_keeper: cluster-share-mounts
 __share_mounts_folder: /etc/systemd/system

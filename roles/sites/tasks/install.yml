@@ -1,4 +1,4 @@
 ---
 - name: Install the database client, and rsync for shares
   cluster.core.packages:
-    name: "{{ __sites_packages['with_files' if __sites_copies_files else 'without_files'] }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'sites', *(['sites/files'] if __sites_copies_files else [])) }}"

@@ -2,9 +2,6 @@
 # Whether this node stores a GlusterFS brick of a share with two sites.
 __sites_copies_files: >-
   {{ sites_shares | map(attribute='nodes') | flatten | selectattr('name', 'eq', sites_node) | selectattr('site') | list | length > 0 }}
-__sites_packages:
-  without_files: [python3-pymysql]
-  with_files: [python3-pymysql, rsync, socat]
 __sites_home: /var/lib/cluster-sites
 __sites_galera_folder: /var/lib/cluster-sites-galera # see cluster_node/sites/group_id.py
 __sites_has_galera: "{{ sites_pairs | selectattr('secret') | selectattr('mode', 'eq', 'galera') | list | length > 0 }}"

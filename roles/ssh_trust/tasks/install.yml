@@ -1,4 +1,4 @@
 ---
 - name: Install the SSH client
   cluster.core.packages:
-    name: "{{ __ssh_trust_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'ssh_trust') }}"

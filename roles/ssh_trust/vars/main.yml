@@ -1,6 +1,4 @@
 ---
-__ssh_trust_packages: [openssh-client]
-
 __ssh_trust_host_certificate: /etc/ssh/ssh_host_ed25519_key-cert.pub
 __ssh_trust_user_authority: /etc/ssh/cluster_user_authority.pub
 __ssh_trust_revoked_keys: /etc/ssh/cluster_revoked_keys
@@ -8,7 +6,7 @@ __ssh_trust_revoked_keys: /etc/ssh/cluster_revoked_keys
 __ssh_trust_socket: "{{ (__ssh_trust_keys.stdout | from_json).socket }}"
 # How the module service_config reloads the SSH server.
 __ssh_trust_service:
-  service: ssh
+  service: "{{ lookup('cluster.core.platform', 'ssh_unit') }}"
   config:
     - /etc/ssh/sshd_config
     - /etc/ssh/sshd_config.d

@@ -6,7 +6,7 @@
 
 - name: Install the server and the tools that copy its data
   cluster.core.packages:
-    name: "{{ __standby_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'standby') }}"
 
 - name: Mask the package's default server
   cluster.core.masked_units:

@@ -1,5 +1,4 @@
 ---
-__standby_packages: [mariadb-backup, mariadb-client, mariadb-server, python3-pymysql, tzdata]
 # The server that the package sets up, and the sockets that would start it.
 __standby_masked_units: [mariadb.service, mariadb.socket, mariadb-extra.socket]
 

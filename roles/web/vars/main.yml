@@ -1,8 +1,4 @@
 ---
-__web_packages:
-  nginx: [nginx-light]
-  apache: [apache2]
-
 __web_program: "{{ {'nginx': 'nginx', 'apache': 'apache2'}[web_engine] }}"
 __web_engine_check: "{{ {'nginx': 'nginx -t -q -c', 'apache': 'apache2 -t -f'}[web_engine] }}"
 __web_check_config: "bash -c {{ lookup('cluster.core.template', 'check.sh.j2') | quote }}"
@@ -24,7 +20,8 @@ __web_pages: >-
 
 __web_php_sites: "{{ web_sites | selectattr('php', 'defined') | list }}"
 __web_php_packages: >-
-  {{ (['fpm'] + __web_php_sites | map(attribute='php.extensions') | flatten) | map('regex_replace', '^', 'php-') | unique | sort }}
+  {{ lookup('cluster.core.platform', 'packages',
+            *((['fpm'] + __web_php_sites | map(attribute='php.extensions') | flatten) | map('regex_replace', '^', 'web/php:'))) }}
 __web_php_program: /usr/local/lib/cluster/php-fpm
 __web_php_config: /etc/cluster/php-fpm.conf
 __web_php_sockets: /run/cluster-php

@@ -1,4 +1,4 @@
 ---
 - name: Install ZooKeeper
   cluster.core.packages:
-    name: "{{ __zookeeper_packages }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'zookeeper') }}"

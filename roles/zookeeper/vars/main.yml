@@ -1,6 +1,4 @@
 ---
-__zookeeper_packages: [zookeeper]
-
 __zookeeper_program: /usr/local/lib/cluster/zookeeper
 __zookeeper_reporter_program: /usr/local/lib/cluster/zookeeper-reporter
 __zookeeper_folder: /etc/cluster/zookeeper

@@ -26,12 +26,13 @@ from filelock import FileLock
 from platformdirs import user_state_path
 
 from cluster_cli.base.paths import cache_dir
+from cluster_cli.platforms import PLATFORMS
 from cluster_cli.providers.containers import network
 from cluster_cli.providers.containers.apt_sources import apt_options, host_sources
 from cluster_cli.providers.containers.command import ProcessResult
 from cluster_cli.providers.containers.engine import Engine
 from cluster_cli.providers.containers.node_setup import BOOT_SECONDS, WAIT_SCRIPT
-from cluster_cli.providers.containers.recipe import CGROUP_V2_SUITES, DPKG_OPTIONS_HOOK
+from cluster_cli.providers.containers.recipe import DPKG_OPTIONS_HOOK
 from tests.node_image import TRIM_SYSTEMD
 
 from .lean import DRILL
@@ -175,7 +176,10 @@ def up(name: str, subnet: str, releases: Mapping[str, str], folder: Path, ipv6: 
     addresses = dict(zip(releases, hosts, strict=False))
     for machine, address in addresses.items():
         flags = ["--name", f"{name}-{machine}", "--hostname", machine, f"--label={LABEL}={name}"]
-        flags += [*engine.node_flags(unified=releases[machine] in CGROUP_V2_SUITES), "--volume=/var/log/journal"]
+        flags += [
+            *engine.node_flags(unified=PLATFORMS[releases[machine]].image.needs_cgroup_v2),
+            "--volume=/var/log/journal",
+        ]
         args = [
             "--network",
             f"machines-{name}",

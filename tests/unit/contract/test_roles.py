@@ -1,5 +1,6 @@
 """The variables that `cluster` renders for each Ansible role match the role's argument spec."""
 
+import re
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
@@ -125,40 +126,17 @@ def test_specs_have_descriptions_and_no_defaults(role: str) -> None:
         assert "default" not in option, name
 
 
-def packages(role: str, engine: str) -> tuple[str, ...]:
-    """Return the packages that a role installs when it is used alone."""
-    folder = ROOT / "roles" / role
-    role_vars = {name: value for part in ("vars", "defaults") for name, value in variables(folder / part).items()}
-    declared = role_vars.get(f"__{role}_packages", role_vars.get(f"{role}_packages"))
-    assert declared is not None, f"roles/{role}/vars/main.yml has no __{role}_packages"
-    return tuple(declared[engine] if isinstance(declared, dict) else declared)
-
-
-def variables(folder: Path) -> dict[str, Any]:
-    path = folder / "main.yml"
-    return read_yaml(path) if path.is_file() else {}
-
-
-def test_packages_agree_with_the_roles() -> None:
-    """The packages that a service declares, and that the role `base` installs, match the service role's list."""
-    seen = {(role.name, variant(role), fixed_packages(role)) for role in roles()}
-    assert {name for name, _, declared in seen if declared} > {"galera", "web", "haproxy", "logs"}
-    assert [row for row in seen if row[2] and row[2] != packages(row[0], row[1])] == []
-
-
-def variant(role: Role) -> str:
-    """Return the key that selects a role's package list, if the role has several lists."""
-    if role.name == "sites":
-        members = (member for pair in role.variables["sites_shares"] for member in pair["nodes"] if member["site"])
-        has_files = role.variables["sites_node"] in (member["name"] for member in members)
-        return "with_files" if has_files else "without_files"
-    return str(role.variables.get(f"{role.name}_engine", ""))
-
-
-def fixed_packages(role: Role) -> tuple[str, ...]:
-    """Return the packages of a role, except PHP's and those in its variable ROLE_test_packages."""
-    listed = role.variables.get(f"{role.name}_test_packages", ())
-    return tuple(package for package in role.packages if package not in listed and not package.startswith("php-"))
+def test_roles_ask_the_platform_for_their_packages() -> None:
+    """A role that is used alone installs the packages that its service declares. It names none of them itself."""
+    texts = {role: "".join(map(Path.read_text, ROOT.glob(f"roles/{role}/[tv]*/**/*.yml"))) for role in ROLES}
+    declared = {(role.name, name) for role in roles() for name in role.packages if name.startswith(role.name)}
+    assert {role for role, _ in declared} > {"galera", "web", "haproxy", "logs"}
+    for role, name in declared:
+        asked = re.findall(r"'([\w/:]+)'", "".join(texts[role].split("'cluster.core.platform', 'packages'")[1:]))
+        assert any(name == word or (word[-1] in "/:" and name.startswith(word)) for word in asked), (role, name)
+    for role, text in texts.items():
+        assert not re.findall(r"core\.packages:\n +name:(?! \"\{\{ )", text), role
+        assert not re.findall(r"^__\w+_packages:(?: \[|\n)", text, re.MULTILINE), role
 
 
 def roles() -> Iterator[Role]:

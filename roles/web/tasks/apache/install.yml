@@ -1,4 +1,4 @@
 ---
 - name: Install apache
   cluster.core.packages:
-    name: "{{ __web_packages['apache'] }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'web/apache') }}"

@@ -1,5 +1,5 @@
 ---
 - name: Install nginx
   cluster.core.packages:
-    name: "{{ __web_packages['nginx'] }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'web/nginx') }}"
   register: __web_packages_result

@@ -29,7 +29,7 @@ def test_merging_login_defs_again_changes_nothing() -> None:
 
 @pytest.mark.parametrize("text", [SU, SU.replace("# auth       required   pam_wheel.so\n", "")])
 def test_su_is_permitted_for_root_and_administrators(text: str) -> None:
-    lines = node.merged_su(text).splitlines()
+    lines = node.merged_su(text, "sudo").splitlines()
     assert (
         lines.index("auth       sufficient pam_rootok.so")
         < lines.index(WHEEL_RULE)
@@ -38,8 +38,8 @@ def test_su_is_permitted_for_root_and_administrators(text: str) -> None:
 
 
 def test_merging_su_again_changes_nothing() -> None:
-    once = node.merged_su(SU)
-    assert node.merged_su(once) == once
+    once = node.merged_su(SU, "sudo")
+    assert node.merged_su(once, "sudo") == once
 
 
 @pytest.mark.parametrize(("interfaces", "wanted"), [(("eth0", "eth0"), 1), (("eth0", "eth1"), 2)])

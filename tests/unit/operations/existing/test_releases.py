@@ -48,3 +48,11 @@ def test_versions_are_only_queried_where_they_matter() -> None:
     """The MariaDB version is queried only on database nodes, because the query needs APT's package index."""
     assert packages_to_check(topology("galera"), "db1") == ("mariadb-server",)
     assert packages_to_check(topology("galera"), "web1") == ()
+
+
+def test_a_machine_must_run_the_system_that_the_topology_names() -> None:
+    assert check(topology("galera", "system: {release: trixie}"), DEBIAN, "") == []
+    for system, hint in ((DEBIAN, "set `release: trixie` for this node"), (UBUNTU, "remove `system.release`")):
+        with pytest.raises(ClusterError, match=r"db1 runs .*, but the topology says Debian 12") as error:
+            check(topology("galera", "system: {release: bookworm}"), system, "")
+        assert hint in error.value.hint

@@ -1,0 +1,153 @@
+"""Debian's releases."""
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from cluster_cli.platforms.record import File, LabImage, Names, Platform
+
+MARIADB_BACKUP, PYMYSQL, SOCAT, TIME_ZONES = "mariadb-backup", "python3-pymysql", "socat", "tzdata"
+MARIADB = (MARIADB_BACKUP, "mariadb-client", "mariadb-server")
+MYSQL = ("mysql-client", "mysql-server", PYMYSQL)
+RSYSLOG = ("logrotate", "rsyslog", "rsyslog-relp")
+AUTHORITIES, NFTABLES, NGINX, RESTIC = "ca-certificates", "nftables", "nginx-light", "restic"
+SUDO, UPDATES = "sudo", "unattended-upgrades"
+
+PACKAGES = {
+    "alertmanager": ("prometheus-alertmanager",),
+    "audit": RSYSLOG,
+    "audit/kernel": ("auditd",),
+    "backup/mariadb": (*MARIADB, PYMYSQL, RESTIC),
+    "backup/mysql": (*MYSQL, RESTIC),
+    "backup_source/mariadb": (MARIADB_BACKUP, PYMYSQL),
+    "backup_source/mysql": (PYMYSQL,),
+    "base": (SUDO,),
+    "base/locales": ("locales",),
+    "base/time_zones": (TIME_ZONES,),
+    "blackbox_exporter": ("prometheus-blackbox-exporter",),
+    "certificates": ("python3-cryptography",),
+    "distance": ("iptables",),
+    "doorbell": (PYMYSQL,),
+    "etcd": ("etcd-client", "etcd-server"),
+    "firewall": (NFTABLES,),
+    "galera": ("galera-4", *MARIADB, SOCAT, TIME_ZONES),
+    "garbd": ("galera-arbitrator-4",),
+    "glusterfs": ("glusterfs-server",),
+    "grafana": ("grafana",),
+    "group_replication": (*MYSQL, TIME_ZONES),
+    "haproxy": (AUTHORITIES, "haproxy", SOCAT),
+    "hardening": ("libpam-passwdqc", UPDATES),  # passwdqc rejects weak passwords
+    "hardening/apparmor": ("apparmor",),
+    "keepalived": ("keepalived",),
+    "logs": RSYSLOG,
+    "memcached": ("memcached",),
+    "memcached/sasl": ("libsasl2-modules", "sasl2-bin"),
+    "mysqld_exporter": ("prometheus-mysqld-exporter",),
+    "nfs_ganesha": ("nfs-ganesha", "nfs-ganesha-gluster"),
+    "nginx": (AUTHORITIES, NGINX, "libnginx-mod-stream"),
+    "node_exporter": ("prometheus-node-exporter",),
+    "ntp": ("chrony",),
+    "prometheus": ("prometheus",),
+    "redis": ("{}-sentinel", "{}-server", "{}-tools"),  # for the engines redis and valkey
+    "redis/server": ("{}-server",),
+    "replication/mariadb": (*MARIADB, PYMYSQL, SOCAT, TIME_ZONES),
+    "replication/mysql": (*MYSQL, TIME_ZONES),
+    "share_mounts": ("glusterfs-client",),
+    "sites": (PYMYSQL,),
+    "sites/files": ("rsync", SOCAT),
+    "ssh_trust": ("openssh-client",),  # on Debian 13, installing the server does not install the client
+    "standby": (*MARIADB, PYMYSQL, TIME_ZONES),
+    "web/apache": ("apache2",),
+    "web/nginx": (NGINX,),
+    "web/php": ("php-{}",),  # for fpm, and for each extension
+    "zookeeper": ("zookeeper",),
+}
+NAMES = Names(
+    admin_group="sudo",
+    nginx_user="www-data",
+    chrony_group="_chrony",
+    ssh_unit="ssh",
+    chrony_unit="chrony",
+    garbd_unit="garb",
+    updates_unit="apt-daily-upgrade",
+    options_folder="/etc/default",
+    locale_file="/etc/default/locale",
+    ca_bundle="/etc/ssl/certs/ca-certificates.crt",
+    chrony_config="/etc/chrony/chrony.conf",
+    chrony_options="/etc/default/chrony",
+    chrony_keys="/etc/chrony/cluster.keys",
+    galera_library="/usr/lib/galera/libgalera_smm.so",
+    package_database="/var/lib/dpkg/status",
+    package_log="/var/log/dpkg.log",
+    updates_config="/etc/apt/apt.conf.d/52cluster-updates",
+    updates_check="apt-config -c %s dump",
+)
+IMAGE = LabImage(
+    packages=(
+        *(AUTHORITIES, "dbus", "iproute2", "iputils-ping", "netbase", NFTABLES, "openssh-server", "procps"),
+        *("python3", "python3-apt", SUDO, "systemd-sysv", UPDATES),
+    )
+)
+
+HEADER = (
+    "# Written by cluster. Changes made here are lost: change `system.repositories` in the topology and run "
+    "`cluster up`.\n"
+)
+# Succeeds if the index of a repository can be downloaded and has a valid signature.
+REPOSITORY_CHECK = (
+    "apt-get update -q --error-on=any -o Dir::Etc::SourceList=%s -o Dir::Etc::SourceParts=- "
+    "-o APT::Get::List-Cleanup=0 -o Acquire::Retries=1 -o Acquire::http::Timeout=20 -o Acquire::https::Timeout=20"
+)
+
+
+def repository_files(repository: Mapping[str, Any], key: str) -> tuple[list[File], list[File]]:
+    """Return the key and the preferences of a repository, and then its source.
+
+    The preferences limit the repository to the packages that the topology lists for it.
+    """
+    name, packages = f"cluster-{repository['name']}", " ".join(repository.get("packages") or ())
+    key_file, components = f"/etc/apt/keyrings/{name}.asc", " ".join(repository.get("components") or ())
+    pin = f'Pin: origin "{repository.get("origin")}"\nPin-Priority:'
+    preferences = f"{HEADER}Package: *\n{pin} 100\n\nPackage: {packages}\n{pin} {repository.get('priority')}\n"
+    source = f"{HEADER}Types: deb\nURIs: {repository.get('uri')}\nSuites: {repository.get('suite')}\n"
+    source += (f"Components: {components}\n" if components else "") + f"Signed-By: {key_file}\n"
+    state = "present" if packages else "absent"
+    return [
+        {"path": key_file, "content": key},
+        {"path": f"/etc/apt/preferences.d/{name}.pref", "content": preferences, "state": state},
+    ], [{"path": f"/etc/apt/sources.list.d/{name}.sources", "content": source, "validate": REPOSITORY_CHECK}]
+
+
+DEBIAN_13 = Platform(
+    release="trixie",
+    title="Debian 13",
+    os_id="debian",
+    version_id="13",
+    family="debian",
+    is_tested=True,
+    packages=PACKAGES,
+    lacks=frozenset(),
+    versions={"MariaDB": "11.8", "HAProxy": "3.0", "keepalived": "2.3", "nginx": "1.26", "Prometheus": "2.53"},
+    names=NAMES,
+    image=replace(IMAGE, with_mariadb=True),
+    install_command="apt-get install",
+    repository_files=repository_files,
+)
+DEBIAN_12 = replace(
+    DEBIAN_13,
+    release="bookworm",
+    title="Debian 12",
+    version_id="12",
+    lacks=frozenset({"redis:valkey", "redis/server:valkey"}),
+    versions={"MariaDB": "10.11", "HAProxy": "2.6", "keepalived": "2.2", "nginx": "1.22", "Prometheus": "2.42"},
+    image=IMAGE,
+)
+DEBIAN_UNSTABLE = replace(
+    DEBIAN_13,
+    release="sid",
+    title="Debian unstable",
+    version_id="",
+    is_tested=False,
+    versions={},
+    image=replace(IMAGE, needs_cgroup_v2=True, volumes=("/var/lib/mysql",)),  # MySQL's clone plugin renames it
+)

@@ -1,0 +1,107 @@
+"""The description of an operating system."""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from cluster_cli.base.errors import ClusterError
+
+File = dict[str, str]  # an item for the Ansible module `managed_files`
+
+
+@dataclass(frozen=True, kw_only=True)
+class Names:
+    """The units, accounts and paths that differ between systems. Roles read them with `cluster.core.platform`."""
+
+    admin_group: str  # its members may use sudo and su
+    nginx_user: str  # also the name of its group
+    chrony_group: str
+
+    ssh_unit: str
+    chrony_unit: str
+    garbd_unit: str
+    updates_unit: str  # installs security updates; the name of both a service and its timer
+
+    options_folder: str  # has the environment files of packaged units
+    locale_file: str
+    ca_bundle: str
+    chrony_config: str
+    chrony_options: str
+    chrony_keys: str
+    galera_library: str
+    package_database: str  # changes whenever a package changes
+    package_log: str
+    updates_config: str
+    updates_check: str  # the command that checks `updates_config`; %s stands for the file
+
+
+@dataclass(frozen=True, kw_only=True)
+class LabImage:
+    """The container image of lab nodes.
+
+    Attributes:
+        packages: The packages of a minimal server with systemd and SSH.
+        needs_cgroup_v2: Whether the system's systemd supports only cgroup v2.
+        volumes: The directories that must not come from the image, because overlayfs could not rename them.
+        with_mariadb: Whether a variant of the image with MariaDB is tested.
+    """
+
+    packages: tuple[str, ...]
+    needs_cgroup_v2: bool = False
+    volumes: tuple[str, ...] = ()
+    with_mariadb: bool = False
+
+
+@dataclass(frozen=True, kw_only=True, eq=False)
+class Platform:
+    """An operating system.
+
+    Attributes:
+        release: The value of `release` in the topology.
+        title: The name in messages.
+        os_id: The field ID of os-release(5).
+        version_id: The field VERSION_ID, without a point release. It is empty for a rolling release.
+        family: The ID of the distribution from which the system derives. It also names the folders of the roles'
+            templates for the system.
+        is_tested: If not, `cluster up` warns about machines that run the system.
+        packages: The names of packages, by neutral name. A neutral name is a role's name, or "ROLE/VARIANT". A
+            neutral name "NAME:WORD" selects the entry NAME, and puts WORD in the place of `{}`.
+        lacks: The neutral names whose packages the system's own repositories do not have.
+        versions: The versions of software that the plan of a release upgrade shows, by the software's name.
+        install_command: The command with which an administrator installs packages.
+        repository_files: Takes an item of `base_repositories` (see the role `base`) and the text of its key.
+            Returns two groups of files. The first group is written before the second is checked.
+    """
+
+    release: str
+    title: str
+    os_id: str
+    version_id: str
+    family: str
+    is_tested: bool
+    packages: Mapping[str, tuple[str, ...]]
+    lacks: frozenset[str]
+    versions: Mapping[str, str]
+    names: Names
+    image: LabImage
+    install_command: str
+    repository_files: Callable[[Mapping[str, Any], str], tuple[Sequence[File], Sequence[File]]]
+
+    def package_names(self, *neutral_names: str) -> list[str]:
+        """Return the sorted names of the packages. Raises ClusterError for an unknown neutral name."""
+        found: set[str] = set()
+        for name, _, word in (name.partition(":") for name in neutral_names):
+            if name not in self.packages:
+                hint = "use another system for this service, or add the packages in cluster_cli/platforms"
+                raise ClusterError(f"no packages of {self.title} are known for {name}", hint=hint)
+            found.update(package.format(word) for package in self.packages[name])
+        return sorted(found)
+
+    def has(self, neutral_name: str) -> bool:
+        """Return whether the system's own repositories have these packages."""
+        return neutral_name not in self.lacks and neutral_name.partition(":")[0] in self.packages
+
+    def matches(self, os_release: Mapping[str, str]) -> bool:
+        """Return whether a machine with these fields in /etc/os-release runs this system."""
+        version = os_release.get("VERSION_ID", "")
+        return os_release.get("ID") == self.os_id and f"{version}.".startswith(f"{self.version_id}.")

@@ -1,2 +1,0 @@
----
-__certificates_packages: [python3-cryptography]

@@ -1,2 +1,0 @@
----
-__firewall_packages: [nftables]
