@@ -68,14 +68,23 @@ def program_script(program: str) -> str:
     """
     main_module, *other_modules = program_modules(program)
     if other_modules:
-        return embedding_script(program, f"from {main_module} import main; raise SystemExit(main())")
+        return with_imports(f"from {main_module} import main\nraise SystemExit(main())")
     return source_path(main_module).read_text(encoding="utf-8") + MAIN_CALL
 
 
-def embedding_script(module: str, statement: str) -> str:
-    """Return a script that runs one line of Python, which can import this module of `cluster_node`."""
+def with_imports(source: str) -> str:
+    """Return the source of a script so that it includes the modules of `cluster_node` that it imports."""
+    programs = [module.removeprefix(f"{PACKAGE}.") for module in imported_modules(source)]
+    if not programs:
+        return source
+    sources = {name: text for program in programs for name, text in module_sources(program).items()}
     importer = source_path(f"{PACKAGE}.base.embedded").read_text(encoding="utf-8")
-    return f"{importer}\n\nwith importable({module_sources(module)!r}):\n    {statement}\n"
+    return f"{importer}\n\nwith importable({sources!r}):\n    exec({source!r}, globals())\n"
+
+
+def package_manager_script() -> str:
+    """Return the script from which Ansible modules get `cluster_node.packages`, as the variable `packages`."""
+    return with_imports(f"from {PACKAGE} import packages")
 
 
 def module_sources(program: str) -> dict[str, str]:
@@ -100,15 +109,17 @@ def program_modules(program: str) -> tuple[str, ...]:
     names = [f"{PACKAGE}.{program}"]
     for name in names:  # the loop also visits modules that are appended here
         names += dict.fromkeys(
-            imported for imported in imported_modules(source_path(name)) if imported not in names
+            imported
+            for imported in imported_modules(source_path(name).read_text("utf-8"))
+            if imported not in names
         )
     return tuple(names)
 
 
-def imported_modules(path: Path) -> Iterator[str]:
-    """Yield the modules of `cluster_node` that a file imports."""
-    statements = IMPORT_PATTERN.findall(path.read_text(encoding="utf-8"))
-    for node in ast.parse("\n".join(statements), str(path)).body:
+def imported_modules(source: str) -> Iterator[str]:
+    """Yield the modules of `cluster_node` that a source text imports."""
+    statements = IMPORT_PATTERN.findall(source)
+    for node in ast.parse("\n".join(statements)).body:
         if isinstance(node, ast.Import):
             yield from (alias.name for alias in node.names if alias.name.startswith(f"{PACKAGE}."))
         elif isinstance(node, ast.ImportFrom) and f"{node.module}.".startswith(f"{PACKAGE}."):

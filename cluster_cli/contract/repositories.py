@@ -1,4 +1,4 @@
-"""Ansible variables for the APT repositories in the topology."""
+"""Ansible variables for the package repositories in the topology."""
 
 from pathlib import Path
 from typing import Any
@@ -13,7 +13,7 @@ from cluster_cli.topology.repositories import Repository
 def repository_vars(access: Access, name: str, repository: Repository) -> dict[str, Any]:
     """Return the variables that describe a package repository to the role `base`.
 
-    `origin` is the repository's host name. APT uses this name to pin packages.
+    `origin` is the repository's host name. Packages are pinned by this name.
     """
     return {
         "name": name,
@@ -28,7 +28,7 @@ def repository_vars(access: Access, name: str, repository: Repository) -> dict[s
 
 
 def grafana_repository(topology: Topology, node: str) -> str:
-    """Return the name of the APT repository from which a node installs Grafana; empty if there is none."""
+    """Return the name of the repository from which a node installs Grafana; empty if there is none."""
     monitoring = topology.monitoring
     if not monitoring or not monitoring.grafana or node not in monitoring.grafana_nodes:
         return ""

@@ -13,6 +13,7 @@ from typing import Literal
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
+from cluster_cli.platforms import install_hint
 from cluster_cli.render.workspace import Workspace
 
 Verdict = Literal["ok", "unreachable", "key-changed", "key-unknown", "denied", "no-sudo", "no-python"]
@@ -246,7 +247,7 @@ VERDICT_MESSAGES: dict[Verdict, tuple[str, str]] = {
         "the SSH user needs a password for sudo",
         "give the user passwordless sudo, or set `ssh: {{user: root, sudo: false}}`",
     ),
-    "no-python": ("has no python3, which Ansible needs", "on the node: apt-get install python3"),
+    "no-python": ("has no python3, which Ansible needs", f"on the node: {install_hint('python3')}"),
 }
 REQUIRETTY_MESSAGE = (
     "sudo requires a terminal, because sudoers sets `requiretty`",

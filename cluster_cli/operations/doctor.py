@@ -7,6 +7,7 @@ from importlib.metadata import PackageNotFoundError, version
 from pathlib import Path
 
 from cluster_cli.base.paths import PACKAGE, bundled_path
+from cluster_cli.platforms import install_hint
 from cluster_cli.providers.interface import Check
 from cluster_cli.providers.loading import provider_checks
 from cluster_cli.render.workspace import Workspace
@@ -49,7 +50,7 @@ def program_checks() -> Iterator[Check]:
     """Check that the required programs are installed."""
     for name, package in (("ssh", "openssh-client"), ("ssh-keygen", "openssh-client")):
         path = shutil.which(name)
-        yield Check(name, "ok" if path else "fail", path or "not found", f"apt-get install {package}")
+        yield Check(name, "ok" if path else "fail", path or "not found", install_hint(package))
     next_to_python = Path(sys.executable).parent / "ansible-playbook"
     path = str(next_to_python) if next_to_python.exists() else shutil.which("ansible-playbook")
     yield Check("ansible-playbook", "ok" if path else "fail", path or "not found", "make setup")

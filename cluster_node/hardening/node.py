@@ -16,8 +16,10 @@ import pwd
 import re
 import subprocess
 import sys
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any
+
+from cluster_node import packages
 
 SYSCTL_DIRS = ("/usr/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d")
 SU_WHEEL = "auth       required   pam_wheel.so"
@@ -38,8 +40,12 @@ def inspect_node(request: Mapping[str, Any]) -> dict[str, Any]:
     """Return the facts about this node that the role's tasks need."""
     settings = writable_settings(request["sysctl"])
     apparmor = has_apparmor()
+    wanted, installed = (
+        request["packages"] + (request["apparmor_packages"] if apparmor else []),
+        packages.installed(),
+    )
     return {
-        "missing": missing_packages(request["packages"] + (request["apparmor_packages"] if apparmor else [])),
+        "missing": [name for name in wanted if name not in installed],
         "apparmor": apparmor,
         "sysctl": settings,
         "unavailable": [key for key in request["sysctl"] if key not in settings],
@@ -62,12 +68,6 @@ def read_text(path: str) -> str:
 def command_output(*args: str) -> str:
     """Return the output of a program."""
     return subprocess.run(args, capture_output=True, text=True, errors="replace", check=False).stdout
-
-
-def missing_packages(packages: Sequence[str]) -> list[str]:
-    """Return the packages that are not installed."""
-    listing = command_output("dpkg-query", "-W", "-f", "${Package} ${db:Status-Status}\n", *packages).splitlines()
-    return [name for name in packages if f"{name} installed" not in listing]
 
 
 def has_apparmor() -> bool:

@@ -20,10 +20,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from functools import partial
 from typing import Any
 
-# If a package installation is killed, this script stays behind as /usr/sbin/policy-rc.d.
-# The script prevents services from starting.
-LEFTOVER_POLICY = "#!/bin/sh\nexit 101\n"
-UNFINISHED_STATES = ("half-installed", "unpacked", "half-configured", "triggers-awaited", "triggers-pending")
+from cluster_node import packages
+
 BUILT_IN_LOCALES = ("C", "C.utf8", "POSIX")
 UTC_ZONES = ("UTC", "Etc/UTC", "Universal", "Zulu")
 ZONEINFO_DIR = "/usr/share/zoneinfo"
@@ -41,9 +39,7 @@ REMOVABLE_UNITS = (
     "prometheus-mysqld-exporter", "prometheus-node-exporter", "cluster-metrics",
     "cluster-log-shipper", "cluster-log-receiver", "cluster-log-sender",
 )  # fmt: skip
-REPOSITORY = re.compile(r"cluster-[a-z0-9-]+\.sources")
 
-Packages = Mapping[str, tuple[str, str]]  # maps a package's name to its error flag and its status
 Change = tuple[str, Callable[[], None]]  # a description, and the function that makes the change
 
 
@@ -61,19 +57,22 @@ def main() -> None:
 
 def inspect_node(request: Mapping[str, Any]) -> dict[str, Any]:
     """Return what the tasks of the role need to know."""
-    code, message, listing = query_packages()
-    missing = [name for name in request["packages"] if listing.get(name, ("", ""))[1] != "installed"]
+    try:
+        installed, unfinished, problems = packages.installed(), packages.is_interrupted(), []
+    except packages.PackageError as error:
+        installed, unfinished, problems = {}, False, [f"{error}."]
+    missing = [name for name in request["packages"] if name not in installed]
     needed_mb = request["install_mb"] if missing else request["spare_mb"]
     admin = account_state(request["admin_user"], request["admin_group"])
     return {
         "problems": [
-            *package_problems(code, message),
+            *problems,
             *disk_problems(needed_mb),
             *clock_problems(request["now"], request["clock_tolerance"]),
         ],
         "missing": missing,
-        "repositories": added_repositories(list_directory("/etc/apt/sources.list.d")),
-        "unfinished": code == 0 and is_interrupted(listing),
+        "repositories": packages.added_repositories(),
+        "unfinished": unfinished,
         "hostname": choose_hostname(socket.gethostname(), request["hostname"], request["hosts"]),
         "hosts": merged_hosts(read_text("/etc/hosts"), request["hosts"], request["hostname"], request["domain"]),
         "admin": admin,
@@ -93,11 +92,6 @@ def read_text(path: str) -> str:
         return ""
 
 
-def list_directory(folder: str) -> list[str]:
-    """Return the names in a directory, or [] if the directory is missing."""
-    return os.listdir(folder) if os.path.isdir(folder) else []
-
-
 def run(*args: str) -> tuple[int, str, str]:
     """Run a program. Return its exit code, stdout and stderr."""
     env = {**os.environ, "LC_ALL": "C"}
@@ -111,7 +105,7 @@ def run(*args: str) -> tuple[int, str, str]:
 def disk_problems(needed_mb: int) -> Iterator[str]:
     """Yield a message for each file system that is read-only, or is short of space or inodes."""
     seen = set()
-    for path in ("/", "/var", "/var/lib/dpkg", "/var/cache/apt/archives", "/tmp"):
+    for path in ("/", "/var", *packages.FOLDERS, "/tmp"):
         if os.path.isdir(path) and os.stat(path).st_dev not in seen:
             seen.add(os.stat(path).st_dev)
             yield from disk_problem(path, min(needed_mb, 64) if path == "/tmp" else needed_mb)
@@ -130,7 +124,7 @@ def disk_problem(path: str, needed_mb: int) -> Iterator[str]:
         yield (
             f"The disk is nearly full: {path} has {free} MB of free space, and {needed_mb} MB are needed. "
             "A full disk would leave incomplete packages and files. Remove files "
-            "(`apt-get clean`, `journalctl --vacuum-size=100M`) or enlarge the disk."
+            f"(`{packages.CLEAN_COMMAND}`, `journalctl --vacuum-size=100M`) or enlarge the disk."
         )
     elif disk.f_files and disk.f_favail < MIN_INODES:
         yield (
@@ -149,44 +143,6 @@ def clock_problems(controller_now: float, tolerance: int) -> Iterator[str]:
             "clock, so certificates would be rejected. Find out which clock is wrong, and correct it. "
             f"To set this node to the control machine's time, run: date -s @{int(controller_now)}"
         )
-
-
-def package_problems(code: int, message: str) -> Iterator[str]:
-    """Yield a message if dpkg is missing or its database is unreadable. `code` is dpkg-query's exit code."""
-    if code == 127:
-        yield "This node has no dpkg, so it is not Debian or Ubuntu. Use a node with a supported system."
-    elif code != 0:
-        yield (
-            f"The package database cannot be read: {message[:200]}. "
-            "dpkg keeps an older copy: compare /var/lib/dpkg/status with status-old."
-        )
-
-
-# --- packages --------------------------------------------------------------------------------------
-
-
-def query_packages() -> tuple[int, str, Packages]:
-    """Return the exit code of dpkg-query, its errors, and the state of all packages."""
-    try:
-        code, out, message = run("dpkg-query", "-W", "-f", "${Package} ${db:Status-Eflag} ${db:Status-Status}\n")
-    except FileNotFoundError:
-        return 127, "", {}
-    rows = [line.split() for line in out.splitlines()]
-    return code, message, {row[0]: (row[1], row[2]) for row in rows if len(row) == 3}
-
-
-def added_repositories(names: Iterable[str]) -> list[str]:
-    """Return the package repositories that `cluster` has added, given the file names in sources.list.d."""
-    return sorted(name[len("cluster-") : -len(".sources")] for name in names if REPOSITORY.fullmatch(name))
-
-
-def is_interrupted(listing: Packages) -> bool:
-    """Return whether an installation of packages was interrupted."""
-    if any(name.isdigit() for name in list_directory("/var/lib/dpkg/updates")):
-        return True
-    if read_text("/usr/sbin/policy-rc.d") == LEFTOVER_POLICY:
-        return True
-    return any(flag != "ok" or status in UNFINISHED_STATES for flag, status in listing.values())
 
 
 # --- files that the role manages only in part ------------------------------------------------------

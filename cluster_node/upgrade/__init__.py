@@ -1,1 +1,1 @@
-"""The program that updates Debian packages."""
+"""The program that updates packages."""

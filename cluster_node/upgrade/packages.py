@@ -1,4 +1,4 @@
-"""List and install updates of Debian packages. The argument is a JSON request, and the output is a JSON reply.
+"""List and install updates of packages. The argument is a JSON request, and the output is a JSON reply.
 
     {"step": "list"}                                     list the available updates
     {"step": "wait"}                                     only wait for an installation that is running
@@ -7,13 +7,12 @@
 
 The installation runs in a separate systemd unit, so that it continues if the connection is lost. The next request
 waits until the previous request and its installation have ended. Configuration files with local changes are not
-overwritten, and apt asks no questions.
+overwritten, and no questions are asked.
 """
 
 import json
 import os
 import re
-import shlex
 import shutil
 import subprocess
 import sys
@@ -24,21 +23,13 @@ from functools import partial
 from glob import glob
 from typing import Any
 
+from cluster_node import packages
+from cluster_node.packages import PackageError
+
 UNIT = "cluster-upgrade.service"
 # This file is checked instead of calling systemctl, because systemctl can fail during an upgrade.
 RUNNING_MARKER = f"/run/systemd/transient/{UNIT}"  # exists while the unit runs
 LOG = "/var/log/cluster-upgrade.log"
-# needrestart is suspended, because it would restart unrelated services during the upgrade. Each package restarts
-# its own services.
-ENVIRONMENT = ("DEBIAN_FRONTEND=noninteractive", "NEEDRESTART_MODE=l", "NEEDRESTART_SUSPEND=1", "LC_ALL=C.UTF-8")
-APT = (
-    *("apt-get", "--yes", "--quiet", "-o", "DPkg::Lock::Timeout=600"),
-    *("-o", "Dpkg::Options::=--force-confdef", "-o", "Dpkg::Options::=--force-confold"),
-)
-# Matches an update in the output of `apt-get --simulate`, for example:
-# Inst nginx [1.0] (1.1 Debian-Security:12/stable-security [amd64])
-UPDATE = re.compile(r"^Inst (\S+) \[([^\]]+)\] \((\S+) (.*) \[\S+\]\)", re.MULTILINE)
-REMOVAL = re.compile(r"^Remv (\S+)", re.MULTILINE)
 # After a release upgrade, systemd-logind is restarted. The old logind refuses the new PAM module, so without the
 # restart, user@.service would fail at each login. Open sessions survive the restart.
 RESTART_LOGINS = "systemctl try-restart systemd-logind.service; systemctl reset-failed 'user@*'"
@@ -49,14 +40,9 @@ UNFINISHED_MARKER = "/var/lib/cluster/release-upgrade"  # names the new release 
 SAVED_SOURCES = "/var/lib/cluster/release-upgrade-sources"
 LOCK = "/run/cluster-upgrade.lock"  # held during a request
 # A new release downloads and unpacks most packages of the system. The needs of one file system add up.
-NEEDED_GB = {"/": 0.5, "/usr": 2.0, "/var/lib/dpkg": 0.5, "/var/cache/apt/archives": 2.0}
+NEEDED_GB = {"/": 0.5, "/usr": 2.0, **packages.FOLDERS}
 # Debian 13's release notes (5.1.5) ask for a /boot of 768 MB, with 300 MB free. The file system uses a part of it.
 BOOT, BOOT_SIZE_MB, BOOT_FREE_MB, USABLE_SHARE = "/boot", 768, 300, 0.9
-INDEX_LOCK_SECONDS = 120
-
-
-class UpgradeError(Exception):
-    """apt or dpkg failed."""
 
 
 def main() -> int:
@@ -72,11 +58,12 @@ def handle_request(request: dict[str, Any]) -> int:
     try:
         wait_for_interrupted()
         if request["step"] == "install":
-            install(request["versions"])
+            complete_interrupted()
+            run_in_unit(packages.install_versions_command(request["versions"]))
         if request["step"] == "release":
             upgrade_release(request["old"], request["new"])
         print(json.dumps(list_updates() if request["step"] == "list" else {"reboot": reboot_reasons()}))
-    except UpgradeError as error:
+    except PackageError as error:
         print(error, file=sys.stderr)
         return 1
     return 0
@@ -94,38 +81,10 @@ def reboot_reasons() -> list[str]:
     return reasons
 
 
-def update_index() -> None:
-    """Refresh the package lists. Raise UpgradeError if a mirror cannot be read, which apt only warns about.
-
-    Wait if another program holds the lock of the lists. DPkg::Lock::Timeout does not cover that lock.
-    """
-    deadline = time.monotonic() + INDEX_LOCK_SECONDS
-    while True:
-        try:
-            run(["apt-get", "--quiet=2", "--error-on=any", "update"])
-            return
-        except UpgradeError as error:
-            if "Could not get lock" not in str(error) or time.monotonic() > deadline:
-                raise
-        time.sleep(1)
-
-
 def list_updates() -> dict[str, object]:
-    """Refresh the package lists, and return the available updates of all installed packages."""
-    update_index()
-    held = run(["apt-mark", "showhold"]).split()
-    # With --ignore-hold, the output also has the new versions of held packages.
-    available = parse_updates(run(["apt-get", "--simulate", "--with-new-pkgs", "--ignore-hold", "upgrade"]), held)
-    downloadable = versions_on_mirrors([str(row["name"]) for row in available])
-    rows = [{**row, "returnable": (row["name"], row["old"]) in downloadable} for row in available]
+    """Return the available updates of all installed packages, and what matters for a release upgrade."""
     system = {"release": installed_release(), "upgrading": read_text(UNFINISHED_MARKER)}
-    return {"updates": rows, **system, "no_room": space_problems()}
-
-
-def versions_on_mirrors(names: list[str]) -> set[tuple[str, ...]]:
-    """Return the versions that can be downloaded, as (package, version). Some mirrors keep no old versions."""
-    rows = run(["apt-cache", "madison", *names]).splitlines() if names else []
-    return {tuple(word.strip() for word in row.split("|")[:2]) for row in rows}
+    return {"updates": packages.available_updates(), **system, "no_room": space_problems()}
 
 
 def installed_release() -> str:
@@ -134,28 +93,8 @@ def installed_release() -> str:
     return match[1] if match else ""
 
 
-def parse_updates(simulation: str, held: list[str]) -> list[dict[str, object]]:
-    """Return the updates in the output of `apt-get --simulate`."""
-    return [
-        {"name": name, "old": old, "new": new, "security": "-security" in archives.lower(), "held": name in held}
-        for name, old, new, archives in UPDATE.findall(simulation)
-    ]
-
-
-def install(versions: dict[str, str]) -> None:
-    """Install these versions. Packages that were installed as dependencies remain marked as automatic."""
-    specs = [f"{name}={version}" for name, version in sorted(versions.items())]
-    complete_interrupted()
-    command = [*APT, "--allow-downgrades", "--no-install-recommends", "install", *specs]
-    if automatic := run(["apt-mark", "showauto", *versions]).split() if versions else []:
-        # apt marks each named package as manual. The unit restores the marks, also if the installation fails.
-        restore = shlex.join(["apt-mark", "-qq", "auto", *automatic])
-        command = ["sh", "-c", f"trap {shlex.quote(restore)} EXIT; {shlex.join(command)}"]
-    run_in_unit(command)
-
-
 def upgrade_release(old: str, new: str) -> None:
-    """Upgrade to a new Debian release, in the two steps that its release notes recommend.
+    """Upgrade to a new release.
 
     The package sources are restored if the mirrors do not have the new release, or if the upgrade would remove
     packages that the user installed.
@@ -164,13 +103,12 @@ def upgrade_release(old: str, new: str) -> None:
     complete_interrupted()
     old_sources = original_sources(old)
     write_text(UNFINISHED_MARKER, new)
-    for path in source_files():
+    for path in packages.source_files():
         if re.search(rf"\b{old}\b", text := read_text(path)):
             write_text(path, re.sub(rf"\b{old}\b", new, text))
     try:
-        update_index()
-        check_removals()
-    except UpgradeError:
+        packages.check_release_upgrade()
+    except PackageError:
         if old_sources is not None:
             for path, text in old_sources.items():
                 write_text(path, text)
@@ -178,11 +116,10 @@ def upgrade_release(old: str, new: str) -> None:
         raise
     with suppress(FileNotFoundError):
         os.unlink(SAVED_SOURCES)
-    apt = " ".join(APT)
-    run_in_unit(["sh", "-ec", f"{apt} upgrade --without-new-pkgs; {apt} full-upgrade; {RESTART_LOGINS}"])
+    run_in_unit(["sh", "-ec", f"{packages.release_upgrade_script()}; {RESTART_LOGINS}"])
     os.unlink(UNFINISHED_MARKER)
     if installed_release() != new:
-        raise UpgradeError(
+        raise PackageError(
             f"the node still runs {installed_release()}; "
             f"change its package sources to {new} by hand, then try again"
         )
@@ -195,7 +132,9 @@ def original_sources(old: str) -> dict[str, str] | None:
     the first change, so that a rerun after an interruption still has them.
     """
     if not read_text(UNFINISHED_MARKER):
-        contents = {path: text for path in source_files() if re.search(rf"\b{old}\b", text := read_text(path))}
+        contents = {
+            path: text for path in packages.source_files() if re.search(rf"\b{old}\b", text := read_text(path))
+        }
         os.makedirs(os.path.dirname(SAVED_SOURCES), exist_ok=True)
         write_text(SAVED_SOURCES, json.dumps(contents))
     stored = read_text(SAVED_SOURCES)
@@ -203,10 +142,10 @@ def original_sources(old: str) -> dict[str, str] | None:
 
 
 def check_disk_space() -> None:
-    """Raise UpgradeError if a new release could fill a disk. An installation that has begun is not refused."""
+    """Raise PackageError if a new release could fill a disk. An installation that has begun is not refused."""
     has_begun = read_text(UNFINISHED_MARKER) and not read_text(SAVED_SOURCES)
     if not has_begun and (problems := space_problems()):
-        raise UpgradeError("; ".join(problems))
+        raise PackageError("; ".join(problems))
 
 
 def space_problems() -> list[str]:
@@ -237,27 +176,6 @@ def mount_point(path: str) -> str:
     return path
 
 
-def check_removals() -> None:
-    """Raise UpgradeError if the new release would remove packages that are marked as manually installed.
-
-    Libraries are ignored, because a new release replaces them with packages that have different names.
-    """
-    removed = REMOVAL.findall(run(["apt-get", "--simulate", "full-upgrade"]))
-    manual = set(run(["apt-mark", "showmanual"]).split())
-    if conflicts := [name for name in removed if name in manual and not name.startswith("lib")]:
-        hint = "remove them yourself, or allow their removal with: apt-mark auto"
-        raise UpgradeError(f"the new release would remove {', '.join(conflicts)}; {hint} {' '.join(conflicts)}")
-
-
-def source_files() -> list[str]:
-    """Return the files with package sources."""
-    return [
-        "/etc/apt/sources.list",
-        *glob("/etc/apt/sources.list.d/*.list"),
-        *glob("/etc/apt/sources.list.d/*.sources"),
-    ]
-
-
 def read_text(path: str) -> str:
     """Return the text of a file, or "" if the file is missing."""
     try:
@@ -270,7 +188,7 @@ def read_text(path: str) -> str:
 def write_text(path: str, text: str) -> None:
     """Write a file and flush it to disk.
 
-    A new file is made readable only for root, because apt sources can contain passwords.
+    A new file is made readable only for root, because package sources can contain passwords.
     """
     with open(path, "w", encoding="utf-8", errors="surrogateescape", opener=partial(os.open, mode=0o600)) as file:
         file.write(text)
@@ -280,16 +198,16 @@ def write_text(path: str, text: str) -> None:
 
 def complete_interrupted() -> None:
     """Complete an interrupted installation. Ignore a failure, because the requested installation can fix it."""
-    with suppress(UpgradeError):
-        run_in_unit(["dpkg", "--configure", "-a", "--force-confdef", "--force-confold"])
+    with suppress(PackageError):
+        run_in_unit(list(packages.FINISH_COMMAND))
 
 
 def run_in_unit(command: list[str]) -> None:
-    """Run a command in a systemd unit, and wait for it. On failure, raise UpgradeError with its last output."""
+    """Run a command in a systemd unit, and wait for it. On failure, raise PackageError with its last output."""
     output = (f"--property=StandardOutput=truncate:{LOG}", f"--property=StandardError=append:{LOG}")
     args = ["systemd-run", f"--unit={UNIT}", "--quiet", "--wait", "--collect", *output]
     result = subprocess.run(
-        [*args, *(f"--setenv={pair}" for pair in ENVIRONMENT), *command],
+        [*args, *(f"--setenv={name}={value}" for name, value in packages.ENVIRONMENT.items()), *command],
         capture_output=True,
         text=True,
         errors="replace",
@@ -297,21 +215,10 @@ def run_in_unit(command: list[str]) -> None:
     )
     if result.returncode:
         lines = (result.stderr + read_text(LOG)).strip().splitlines()[-12:]
-        raise UpgradeError("\n".join([f"the full output is in {LOG}", *lines]))
+        raise PackageError("\n".join([f"the full output is in {LOG}", *lines]))
 
 
 def wait_for_interrupted() -> None:
     """Wait for an installation whose caller was interrupted."""
     while os.path.exists(RUNNING_MARKER):
         time.sleep(1)
-
-
-def run(command: list[str]) -> str:
-    """Return the output of a command. Raise UpgradeError if it fails."""
-    environment = {**os.environ, "LC_ALL": "C.UTF-8"}
-    result = subprocess.run(
-        command, capture_output=True, text=True, errors="replace", env=environment, check=False
-    )
-    if result.returncode:
-        raise UpgradeError(f"{command[0]} failed: {result.stderr.strip() or result.stdout.strip()[-600:]}")
-    return result.stdout

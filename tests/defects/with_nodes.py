@@ -73,8 +73,8 @@ WITH_NODES = (
     Defect(
         "`down` removes the packages that `up` installed.",
         f"{PLUGINS}/modules/undo.py",
-        'purge(module, installed, changes["configured"])',
-        "purge(module, [], [])",
+        'packages.remove(installed, changes["configured"])',
+        "packages.remove([], [])",
         "e2e/changes",
         "test_down_restores_machines",
     ),

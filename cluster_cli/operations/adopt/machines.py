@@ -11,6 +11,7 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.node_programs import with_imports
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes.collect import Program, collect_all
 from cluster_cli.operations.existing.inspection import probe_source
@@ -63,7 +64,7 @@ def read_machines(destinations: Sequence[str], ssh_config: Path | None = None) -
         destination: resolve_ssh_config(destination, options) for destination in dict.fromkeys(destinations)
     }
     programs = {
-        "configuration": Program((PROGRAM_DIR / "configuration.py").read_text()),
+        "configuration": Program(with_imports((PROGRAM_DIR / "configuration.py").read_text())),
         "services": Program(probe_source("services")),
         "databases": Program(probe_source("databases")),
         "replication": Program((PROGRAM_DIR / "database.py").read_text()),

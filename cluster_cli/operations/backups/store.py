@@ -18,6 +18,7 @@ from cluster_cli.operations.backups import s3
 from cluster_cli.operations.backups.bundle import Bundle
 from cluster_cli.operations.backups.own_files import decrypt_bundle
 from cluster_cli.operations.backups.recovery_sheet import OWN_FILES_KEY, Keys
+from cluster_cli.platforms import install_hint
 from cluster_cli.topology.backup import OWN_FILES
 from cluster_node.backup.backup import CLUSTER, parse_snapshots
 
@@ -121,7 +122,7 @@ def run_restic(source: Source, key: str, *args: str) -> "subprocess.CompletedPro
     """
     if not shutil.which("restic"):
         raise ClusterError(
-            "restic is not installed", why="it is needed to read the repository", hint="apt-get install restic"
+            "restic is not installed", why="it is needed to read the repository", hint=install_hint("restic")
         )
     local_options = nullcontext(s3.ResticOptions((), os.environ))
     with s3.restic_options(source) if isinstance(source, s3.Credentials) else local_options as options:

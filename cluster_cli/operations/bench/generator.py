@@ -13,6 +13,7 @@ from cluster_cli.base.node_programs import program_files
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.nodes.sent_programs import remote_command
+from cluster_cli.platforms import install_hint
 
 LOCAL_COMMAND = [sys.executable, "-m", "cluster_node.drill.load"]
 START_SECONDS = 30  # extra time to connect, and to finish the last requests
@@ -117,7 +118,7 @@ def failure_reason(text: str) -> str:
 
 def not_installed_error(program: str, host: Host | None) -> ClusterError:
     """Return the error for a load generator that is not installed."""
-    install = f"apt-get install -y {program}"
+    install = install_hint("-y", program)
     hint = f"sudo {install}; or use a node: --clients-on NODE"
     if host:
         hint = f"cluster exec -n {host.name} '{install}'"

@@ -9,6 +9,7 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
+from cluster_cli.base.node_programs import with_imports
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
@@ -141,7 +142,7 @@ def run_programs(host: Host, programs: Mapping[str, tuple[str, Sequence[str]]]) 
 @cache
 def probe_source(probe: str) -> str:
     """Return the source code of a probe, which is a program in the directory on_node."""
-    return (PROGRAM_DIR / f"{probe}.py").read_text()
+    return with_imports((PROGRAM_DIR / f"{probe}.py").read_text())
 
 
 def parse_probe_output(node: str, probe: str, outcomes: Mapping[str, Outcome]) -> Any:

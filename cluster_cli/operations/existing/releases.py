@@ -89,7 +89,8 @@ def refuse_other_system(topology: Topology, node: str, system: Mapping[str, str]
             f"{node} runs {os_name(system)}, but the topology says {declared.title}",
             where=f"{field}: {declared.release}",
             why="packages, paths and the checks of the topology depend on the system",
-            hint=f"nothing was changed. Check the node's address. If it is the right machine, {remedy}",
+            hint=f"nothing was changed. Check the node's address. If it is the right machine, {remedy}, "
+            "or repeat an interrupted `cluster upgrade --release`",
         )
     if not declared and DEFAULT_PLATFORM.family not in (system.get("ID"), *system.get("ID_LIKE", "").split()):
         raise ClusterError(

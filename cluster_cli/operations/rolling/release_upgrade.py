@@ -14,7 +14,7 @@ from cluster_cli.operations.rolling.timeline import report_wait
 from cluster_cli.operations.rolling.traffic import apply_unverified
 from cluster_cli.operations.rolling.turns import NodeChange
 from cluster_cli.operations.status.gather import gather
-from cluster_cli.operations.topology_change import Refusal, prepare_change
+from cluster_cli.operations.topology_change import Refusal, TopologyChange, prepare_change
 from cluster_cli.operations.upgrade import packages, progress, system_tables
 from cluster_cli.operations.upgrade.losses import data_only_on_node
 from cluster_cli.operations.upgrade.order import client_effects, order_nodes
@@ -29,10 +29,12 @@ from cluster_cli.operations.upgrade.releases import (
 )
 from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.node_edits.release import set_release
+from cluster_cli.render.node_edits.settings import set_value
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_run
 from cluster_cli.topology import by_node
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.platforms import declared_platform
 
 
 @dataclass
@@ -139,7 +141,8 @@ class ReleaseUpgrade:
         return NodeChange(plan.node, "is upgraded to the new release", partial(self.upgrade_in_place, plan.node))
 
     def upgrade_in_place(self, node: str, workspace: Workspace) -> None:
-        """Upgrade a machine with apt. Then apply its roles again, because some settings depend on the release."""
+        """Upgrade a machine. Then apply its roles again, because some settings depend on the release."""
+        change = release_change(workspace, node, self.release)
         arguments = {"node": node, "release": self.release}
         with (
             record_run(workspace, "upgrade", [INSTALL_STAGE], arguments=arguments, detail="waits") as run,
@@ -148,6 +151,9 @@ class ReleaseUpgrade:
             host, report = workspace.host(node), step_reporter(run, node)
             if reasons := packages.upgrade_release(host, self.old_releases[node], self.release, report):
                 self.reboots[node] = reasons
+        if change:
+            change.write(workspace.paths.lock)
+            workspace = Workspace.open(self.options.cluster)
         apply_unverified(workspace, self.options, required=[node])
         system_tables.upgrade_system_tables(workspace, node, partial(report_wait, node))
 
@@ -163,6 +169,15 @@ class ReleaseUpgrade:
         edit = partial(set_release, release=self.release, exceptions=others, nodes=upgraded)
         changed = prepare_change(workspace, tuple(topology.nodes), edit, refusal)
         changed.write(workspace.paths.lock)
+
+
+def release_change(workspace: Workspace, node: str, release: str) -> TopologyChange | None:
+    """Return the change of the topology that names a machine's new release, if the topology names its old one."""
+    declared = declared_platform(workspace.topology, node)
+    if declared is None or declared.release == release:
+        return None
+    refusal = Refusal(f"the new release of {node} cannot be set in the topology", "the node was not upgraded")
+    return prepare_change(workspace, [node], lambda text: set_value(text, node, "release", release), refusal)
 
 
 def refuse_custom_image(topology: Topology) -> None:

@@ -13,10 +13,10 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.upgrade.activity import STALLED, Activity, Report, run_while_active
 from cluster_node.hardening.restart_outdated import NEEDS_REBOOT
+from cluster_node.packages import PROGRAMS, UPDATE_COMMAND
 from cluster_node.upgrade.packages import LOG, RUNNING_MARKER, UNIT
 
 LIST_PATIENCE, INSTALL_PATIENCE, RESTART_PATIENCE = 180, 3600, 600  # how long each step may make no progress
-APT_PROGRAMS = ("apt-get", "http", "https", "store", "dpkg")
 RECONNECT_SECONDS = 300
 CONNECTED_SECONDS = 60  # a request that lasted this long has reached the node
 RETRY_SECONDS = 2.0
@@ -27,7 +27,7 @@ class Update:
     """A package update.
 
     Attributes:
-        held: Whether an administrator has blocked the update with `apt-mark hold`.
+        held: Whether an administrator has put the package on hold.
         returnable: Whether the mirrors still have the old version, so that the update can be rolled back.
     """
 
@@ -70,7 +70,7 @@ def list_updates(host: Host) -> dict[str, Any]:
     """Return a node's reply to the request `list`. Raises ClusterError if it fails."""
     result = send_request(host, {"step": "list"}, LIST_PATIENCE, lambda _: None)
     hint = (
-        f"check that {host.name} reaches all its package sources: cluster ssh {host.name} -- sudo apt-get update"
+        f"check that {host.name} reaches all its package sources: cluster ssh {host.name} -- sudo {UPDATE_COMMAND}"
     )
     return parse_reply(result, "cannot list the updates", hint if result.reached else "see: cluster status")
 
@@ -140,7 +140,7 @@ def send_request(host: Host, step: Mapping[str, Any], patience: float, report: R
     # The wait for a running installation is written in shell, not in Python. The installation may be updating
     # Python, which may not work during that time.
     command = f"while [ -e {RUNNING_MARKER} ]; do sleep 1; done; python3 -IB - {ssh.shell_quote(json.dumps(step))}"
-    activity = Activity(host, [UNIT], APT_PROGRAMS, LOG)
+    activity = Activity(host, [UNIT], PROGRAMS, LOG)
     return run_while_active(activity, command, patience, report, program_script("upgrade.packages"))
 
 

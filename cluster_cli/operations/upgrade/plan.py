@@ -15,7 +15,7 @@ class NodePlan:
 
     Attributes:
         updates: The updates to install.
-        held: The updates that are skipped because an administrator ran `apt-mark hold` on the packages.
+        held: The updates that are skipped because an administrator has put the packages on hold.
         versions: The old and new versions of Debian and of the node's services. Set only for a release upgrade.
         effects: What clients notice.
         losses: The data that is deleted with the node.

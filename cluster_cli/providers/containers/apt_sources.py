@@ -14,6 +14,15 @@ ROLLING_SUITES = ("sid", "unstable")  # these have no separate suites for update
 COMPONENTS = ("main", "contrib", "non-free", "non-free-firmware")
 LOOPBACK = r"//(127\.|localhost|\[::1\])"
 COPIED_OPTIONS = r'(Acquire::(?:https?::Proxy|Check-Valid-Until|Check-Date)) "([^"]+)";'
+# Each pair has a text in the output of a failed image build, and the hint to show for it.
+MIRROR_FAILURES = (
+    ("Could not resolve", "the package mirror's name cannot be resolved: check /etc/resolv.conf"),
+    ("Temporary failure resolving", "the package mirror's name cannot be resolved: check /etc/resolv.conf"),
+    ("Unable to connect", "the package mirror does not answer: check the network and /etc/apt/sources.list*"),
+    ("Failed to fetch", "the package mirror does not answer: check the network and /etc/apt/sources.list*"),
+    ("NO_PUBKEY", "apt-get install debian-archive-keyring"),
+    ("Release file", "the mirror's index is expired or missing: check the clock and /etc/apt/sources.list*"),
+)
 
 
 def host_sources(suite: str, apt: Path = APT_DIR) -> list[str]:

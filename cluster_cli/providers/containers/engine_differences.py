@@ -8,6 +8,8 @@ omits CAP_SYS_TIME, so that they cannot change the host's clock either.
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from cluster_cli.platforms import install_hint
+
 # The capabilities that systemd, nft, sysctl, mounts, FUSE, chrony, VRRP raw sockets and databases need.
 # Deliberately left out: SYS_TIME, SYS_MODULE, SYS_BOOT, SYS_RAWIO.
 CAPABILITIES = (
@@ -51,7 +53,7 @@ _CGROUP_V2_FLAGS = ("--cgroupns=host", "--volume=/sys/fs/cgroup/unified:/sys/fs/
 
 PODMAN = Dialect(
     name="podman",
-    install_hint="run `apt-get install podman runc crun netavark aardvark-dns` or `make setup`",
+    install_hint=f"run `{install_hint('podman runc crun netavark aardvark-dns')}` or `make setup`",
     storage_dir="/var/lib/containers",
     needs_daemon=False,
     multiple_networks=True,
@@ -75,7 +77,7 @@ _ALL_HIERARCHIES = ("--cgroupns=host", "--volume=/sys/fs/cgroup:/sys/fs/cgroup:r
 
 DOCKER = Dialect(
     name="docker",
-    install_hint="run `apt-get install docker.io`, then `systemctl start docker`",
+    install_hint=f"run `{install_hint('docker.io')}`, then `systemctl start docker`",
     storage_dir="/var/lib/docker",
     needs_daemon=True,
     multiple_networks=False,

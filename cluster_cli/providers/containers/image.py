@@ -4,7 +4,6 @@ A `Recipe` holds the inputs that determine an image. The image for each recipe i
 """
 
 import os
-import shlex
 import shutil
 import signal
 import subprocess
@@ -20,17 +19,18 @@ from filelock import FileLock
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir
+from cluster_cli.platforms import install_hint
 from cluster_cli.providers.containers import host
-from cluster_cli.providers.containers.apt_sources import ROLLING_SUITES, apt_options, host_sources
+from cluster_cli.providers.containers.apt_sources import MIRROR_FAILURES, ROLLING_SUITES, apt_options, host_sources
 from cluster_cli.providers.containers.command import last_lines
 from cluster_cli.providers.containers.engine import Engine
 from cluster_cli.providers.containers.recipe import (
     DEFAULT_SUITE,
     DPKG_OPTIONS,
-    DPKG_OPTIONS_HOOK,
     IGNORE_EXPIRY,
     MARIADB_PACKAGES,
     Recipe,
+    mmdebstrap_command,
 )
 
 LABEL = "io.cluster.image-source"
@@ -48,12 +48,7 @@ REGISTRY_HINT = (
 # Each pair has a text that can appear in a failed builder's output, and the hint to show for that text.
 FAILURE_HINTS = (
     ("No space left on device", "free some disk space (2 GiB are needed), then run the same command again"),
-    ("Could not resolve", "the package mirror's name cannot be resolved: check /etc/resolv.conf"),
-    ("Temporary failure resolving", "the package mirror's name cannot be resolved: check /etc/resolv.conf"),
-    ("Unable to connect", "the package mirror does not answer: check the network and /etc/apt/sources.list*"),
-    ("Failed to fetch", "the package mirror does not answer: check the network and /etc/apt/sources.list*"),
-    ("NO_PUBKEY", "apt-get install debian-archive-keyring"),
-    ("Release file", "the mirror's index is expired or missing: check the clock and /etc/apt/sources.list*"),
+    *MIRROR_FAILURES,
     ("pinging container registry", REGISTRY_HINT),
     ("registry", REGISTRY_HINT),
 )
@@ -100,23 +95,6 @@ def prune(engine: Engine, keep: Recipe) -> None:
         engine.run_unchecked("rmi", reference)
 
 
-def mmdebstrap_command(recipe: Recipe, target: Path) -> list[str]:
-    """Return the mmdebstrap command for the root file system. apt's index and cache stay in the image."""
-    return [
-        "mmdebstrap",
-        "--variant=minbase",
-        "--include=" + ",".join(recipe.packages),
-        DPKG_OPTIONS_HOOK,
-        *(f'--aptopt={key} "{value}"' for key, value in sorted(recipe.apt_options.items())),
-        '--aptopt=Acquire::Languages "none"',
-        "--skip=cleanup/apt",
-        f'--customize-hook=chroot "$1" sh -c {shlex.quote(recipe.finish_script)}',
-        recipe.suite,
-        str(target),
-        *recipe.sources,
-    ]
-
-
 def _build_from_packages(engine: Engine, recipe: Recipe, notify: Notify) -> None:
     """Create a root file system from packages with mmdebstrap, and import it."""
     if not shutil.which("mmdebstrap"):
@@ -124,7 +102,7 @@ def _build_from_packages(engine: Engine, recipe: Recipe, notify: Notify) -> None
             "mmdebstrap is not installed",
             where="the node image",
             why="the image is built from Debian packages, because the topology has no lab.image",
-            hint="run `apt-get install mmdebstrap` or `make setup`, "
+            hint=f"run `{install_hint('mmdebstrap')}` or `make setup`, "
             "or name an existing image in the topology: `lab: {image: debian:12}`",
         )
     with tempfile.TemporaryDirectory(dir=cache_dir()) as temp_dir:

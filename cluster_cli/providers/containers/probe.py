@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.platforms import install_hint
 from cluster_cli.providers.containers import host
 from cluster_cli.providers.containers.engine import Engine
 from cluster_cli.providers.containers.engine_differences import DIALECTS, Dialect
@@ -62,7 +63,7 @@ def _check_forwarding(dialect: Dialect) -> Check:
     if host.read_sysctl("net/ipv4/ip_forward") == 1:
         return Check("ip_forward", "ok", "on")
     detail = f"off until {dialect.name} creates its first network; nodes need it to reach package mirrors"
-    return Check("ip_forward", "warn", detail, "if apt fails on a node: sysctl -w net.ipv4.ip_forward=1")
+    return Check("ip_forward", "warn", detail, "if a node reaches no mirror: sysctl -w net.ipv4.ip_forward=1")
 
 
 def _check_inotify() -> Iterator[Check]:
@@ -90,4 +91,4 @@ def _check_disk(dialect: Dialect) -> Check:
 def _check_builder() -> Check:
     if host.program_path("mmdebstrap"):
         return Check("mmdebstrap", "ok", "builds the node image from Debian packages")
-    return Check("mmdebstrap", "warn", "missing; needed unless `lab.image` is set", "apt-get install mmdebstrap")
+    return Check("mmdebstrap", "warn", "missing; needed unless `lab.image` is set", install_hint("mmdebstrap"))

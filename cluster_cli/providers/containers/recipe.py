@@ -4,6 +4,7 @@ import hashlib
 import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 
 from cluster_cli.platforms import DEFAULT_PLATFORM, PLATFORMS
 
@@ -188,3 +189,20 @@ class Recipe:
     def containerfile(self) -> str:
         """The Containerfile that builds on an existing base image."""
         return CONTAINERFILE.format(source=self.base, packages=" ".join(self.packages))
+
+
+def mmdebstrap_command(recipe: Recipe, target: Path) -> list[str]:
+    """Return the mmdebstrap command for the root file system. apt's index and cache stay in the image."""
+    return [
+        "mmdebstrap",
+        "--variant=minbase",
+        "--include=" + ",".join(recipe.packages),
+        DPKG_OPTIONS_HOOK,
+        *(f'--aptopt={key} "{value}"' for key, value in sorted(recipe.apt_options.items())),
+        '--aptopt=Acquire::Languages "none"',
+        "--skip=cleanup/apt",
+        f'--customize-hook=chroot "$1" sh -c {shlex.quote(recipe.finish_script)}',
+        recipe.suite,
+        str(target),
+        *recipe.sources,
+    ]

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir
+from cluster_cli.platforms import install_hint
 from cluster_cli.providers.containers import host
 from cluster_cli.providers.containers.command import error_text, run_unchecked
 from cluster_cli.providers.containers.engine_differences import Dialect, node_flags
@@ -39,7 +40,7 @@ def find_working_runtime(dialect: Dialect, prefix: Sequence[str]) -> str:
         f"{dialect.name} cannot run a container with any OCI runtime",
         where=f"this machine (cgroup {host.cgroup_layout()})",
         why="; ".join(f"{name}: {message}" for name, message in errors.items()) or "none is installed",
-        hint=f"apt-get install {' '.join(names)}",
+        hint=install_hint(*names),
     )
 
 

@@ -35,7 +35,7 @@ argument_specs:
           name:
             type: str
             required: true
-            description: Name of the repository. It is also used in the names of its files below /etc/apt.
+            description: Name of the repository. It is also used in the names of its files on the node.
           uri:
             type: str
             required: true
@@ -56,7 +56,7 @@ argument_specs:
           origin:
             type: str
             required: true
-            description: Host name in the URL. APT preferences use it to identify the repository. Empty for a directory on the node.
+            description: Host name in the URL. Packages are pinned by it. Empty for a directory on the node.
           packages:
             type: list
             elements: str
@@ -65,7 +65,7 @@ argument_specs:
           priority:
             type: int
             required: true
-            description: APT pin priority of those packages.
+            description: Pin priority of those packages.
       base_repositories_of_roles:
         type: list
         elements: str

@@ -49,7 +49,7 @@ argument_specs:
         options:
           name:
             type: str
-            description: Name of the repository. The name also appears in the names of the repository's files below /etc/apt.
+            description: Name of the repository. The name also appears in the names of the repository's files on the node.
           uri:
             type: str
             description: URL of the repository.
@@ -65,11 +65,11 @@ argument_specs:
             description: File on the control machine with the ASCII-armoured public key.
           origin:
             type: str
-            description: Host name in the URL, by which APT's preferences identify the repository. Empty for a directory on the node.
+            description: Host name in the URL, by which packages are pinned. Empty for a directory on the node.
           packages:
             type: list
             elements: str
             description: Name patterns of the packages that may be installed from the repository. An empty list allows all.
           priority:
             type: int
-            description: APT pin priority of the packages that `packages` matches.
+            description: Pin priority of the packages that `packages` matches.

@@ -16,6 +16,7 @@ from cluster_cli.collections.ansible_collections.cluster.core.plugins.module_uti
     unlisted_files,
 )
 from cluster_cli.collections.ansible_collections.cluster.core.plugins.modules import undo
+from cluster_node import packages
 
 CHANGES: dict[str, list[Any]] = {
     **{kind: [] for kind in ledger.KINDS},
@@ -190,22 +191,21 @@ def test_modes_are_restored(tmp_path: Path) -> None:
 
 
 class Node(Systemd):
-    """A node on which apt-get would also remove a package of the user."""
-
-    def run_command(self, args: list[str], **_: object) -> tuple[int, str, str]:
-        if "purge" in args:
-            return 0, "Purg haproxy [2.6]\nRemv shop-proxy [1.0]\n", ""
-        return super().run_command(args)
+    """A node whose task can fail."""
 
     def fail_json(self, msg: str) -> None:
         raise RuntimeError(msg)
 
 
 @pytest.mark.parametrize("initial", [None, {"active": ["haproxy.service"], "enabled": {}}])
-def test_services_run_again_if_packages_cannot_be_removed(initial: dict[str, Any] | None) -> None:
+def test_services_run_again_if_packages_cannot_be_removed(
+    initial: dict[str, Any] | None, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(packages, "known", lambda: {"haproxy"})
+    monkeypatch.setattr(packages.apt, "run", lambda *_: "Purg haproxy [2.6]\nRemv shop-proxy [1.0]\n")
     node, changes = Node(), CHANGES | {"packages": ["haproxy"]}
     with pytest.raises(RuntimeError, match="shop-proxy would be removed, too"):
-        undo.restore_services(node, units.Units(node, changes, initial, []), changes)
+        undo.restore_services(node, packages, units.Units(node, changes, initial, []), changes)
     assert node.calls[-1] == "start haproxy.service"
 
 

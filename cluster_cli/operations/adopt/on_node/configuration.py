@@ -17,6 +17,8 @@ import socket
 import subprocess
 from pathlib import Path
 
+from cluster_node import packages
+
 MAX_BYTES = 1 << 20
 MAIN_FILES = {
     "nginx": ("/etc/nginx/nginx.conf",),
@@ -72,7 +74,7 @@ def haproxy_files() -> "dict[str, str]":
 
 def edited_files() -> "list[str]":
     """Return the configuration files of the haproxy package whose content has changed, such as error pages."""
-    return re.findall(r"^..5\S* c (/.*)$", command_output("dpkg", "--verify", "haproxy"), re.MULTILINE)
+    return [path for path in packages.changed_config_files("haproxy") if Path(path).exists()]
 
 
 def config_files() -> "dict[str, dict[str, str]]":

@@ -4,10 +4,10 @@ usage: releases.py PACKAGE...
 """
 
 import json
-import re
-import subprocess
 import sys
 from pathlib import Path
+
+from cluster_node import packages
 
 
 def os_release() -> "dict[str, str]":
@@ -16,23 +16,12 @@ def os_release() -> "dict[str, str]":
     return {name: value.strip("\"' ") for name, _, value in rows}
 
 
-def command_output(*args: str) -> str:
-    """Return the standard output of a program, or "" if the program is missing."""
+def package_version(name: str) -> str:
+    """Return a package's installed version, or else its available version. Return "" if it is unknown."""
     try:
-        return subprocess.run(args, capture_output=True, text=True, errors="replace", check=False).stdout
-    except FileNotFoundError:
+        return packages.version(name)
+    except packages.PackageError:
         return ""
-
-
-def package_version(package: str) -> str:
-    """Return a package's installed version, or else its available version. Return "" if it has neither."""
-    installed = command_output(
-        "dpkg-query", "--show", "--showformat=${db:Status-Status} ${Version}", package
-    ).split()
-    if installed[:1] == ["installed"]:
-        return installed[1]
-    match = re.search(r"Candidate: (\d\S*)", command_output("apt-cache", "policy", package))
-    return match[1] if match else ""
 
 
 if __name__ == "__main__":

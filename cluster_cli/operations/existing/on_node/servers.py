@@ -13,7 +13,6 @@ servers    Each program that listens on a port or a Unix socket, and each servic
     paths      Its Unix sockets.
 """
 
-import hashlib
 import json
 import re
 import subprocess
@@ -22,21 +21,18 @@ from collections.abc import Collection, Iterator
 from pathlib import Path
 from typing import Any
 
+from cluster_node import packages
+
 ROOT = Path("/")
 UNIT_FOLDER = "etc/systemd/system"
 
 
-def read_bytes(path: Path) -> bytes:
-    """Return the content of a file, or nothing if the file cannot be read."""
-    try:
-        return path.read_bytes()
-    except OSError:
-        return b""
-
-
 def read_text(path: str) -> str:
     """Return the text of a file, or "" if the file cannot be read."""
-    return read_bytes(ROOT / path).decode(errors="replace")
+    try:
+        return (ROOT / path).read_bytes().decode(errors="replace")
+    except OSError:
+        return ""
 
 
 def output_lines(*args: str) -> list[str]:
@@ -53,26 +49,20 @@ def managed_units(ledger: dict[str, Any]) -> set[str]:
     return {*configured, *(name.removesuffix(".service") for name in started)}
 
 
-def unit_packages(packages: Collection[str]) -> dict[str, str]:
+def unit_packages(names: Collection[str]) -> dict[str, str]:
     """Return the package of each service that these packages have. The name of a template ends with "@"."""
-    owners = {}
-    for path in (ROOT / "var/lib/dpkg/info").glob("*.list"):
-        if (package := path.stem.partition(":")[0]) in packages:
-            files = read_bytes(path).decode(errors="replace")
-            owners.update(dict.fromkeys(re.findall(r"/systemd/system/([^/\n]+)\.service$", files, re.M), package))
-    return owners
+    units = (
+        (re.search(r"/systemd/system/([^/]+)\.service$", path), name)
+        for path, name in packages.files(names).items()
+    )
+    return {match[1]: name for match, name in units if match}
 
 
 def is_untouched(package: str, ledger: dict[str, Any]) -> bool:
     """Return whether `cluster` installed a package, and nobody else has changed its configuration files."""
     if package not in ledger.get("packages", []):
         return False
-    entry = read_text("var/lib/dpkg/status").partition(f"Package: {package}\n")[2].partition("\n\n")[0]
-    return all(
-        path in ledger.get("replaced", [])
-        or hashlib.md5(read_bytes(ROOT / path[1:]), usedforsecurity=False).hexdigest() == digest
-        for path, digest in re.findall(r"^ (/\S+) ([0-9a-f]{32})$", entry, re.M)
-    )
+    return {*packages.changed_config_files(package)} <= {*ledger.get("replaced", [])}
 
 
 def services() -> dict[str, bool]:
@@ -110,10 +100,10 @@ def listening() -> Iterator[tuple[tuple[str, str], str, Any]]:
             yield owner(line), "paths", local
 
 
-def report(packages: Collection[str]) -> dict[str, Any]:
+def report(names: Collection[str]) -> dict[str, Any]:
     """Return the JSON document that this program prints."""
     ledger = json.loads(read_text("var/lib/cluster/ledger.json") or "{}")
-    owners, running = unit_packages({*packages, *ledger.get("packages", [])}), services()
+    owners, running = unit_packages({*names, *ledger.get("packages", [])}), services()
     servers: dict[tuple[str, str], dict[str, Any]] = {}
     for server, key, value in listening():
         servers.setdefault(server, {"sockets": [], "paths": []})[key].append(value)

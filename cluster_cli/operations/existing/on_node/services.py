@@ -11,11 +11,12 @@ filtered   Whether the cluster's firewall is active.
 accepted   The services that a user agreed to replace in an earlier run.
 """
 
-import hashlib
 import json
 import re
 import subprocess
 from pathlib import Path
+
+from cluster_node import packages
 
 STATE_DIR = "/var/lib/cluster"
 CONFIGS = {
@@ -61,22 +62,6 @@ def managed_paths() -> set[str]:
     return {*ledger.get("created", []), *ledger.get("replaced", [])}
 
 
-class Packages:
-    """The checksums that dpkg and ucf recorded for the original configuration files of packages."""
-
-    def __init__(self) -> None:
-        self.digests = read_text("/var/lib/dpkg/status") + read_text("/var/lib/ucf/hashfile")
-
-    def is_original(self, path: str) -> bool:
-        """Return whether a file is unchanged from its package."""
-        real = Path(path).resolve()
-        if not real.is_file():
-            return True
-        digest = hashlib.md5(real.read_bytes(), usedforsecurity=False).hexdigest()
-        lines = (f" {real} {digest}", f"{digest}  {real}")  # as dpkg and ucf write them
-        return any(line in self.digests for line in lines)
-
-
 def listening_sockets() -> list[dict[str, object]]:
     """Return the ports that are open to other machines. Servers in the kernel, such as NFS, have no process."""
     first, last = map(int, read_text("/proc/sys/net/ipv4/ip_local_port_range").split())
@@ -108,7 +93,7 @@ def unit_of_process(pid: str) -> str:
     return services[-1] if services else ""
 
 
-def custom_sites(service: str, packages: Packages) -> list[str]:
+def custom_sites(service: str) -> list[str]:
     """Return the enabled web sites that a user wrote. A package's default site counts if its pages are custom."""
     folder = Path(CONFIGS[service]).parent
     paths = sorted(str(path) for pattern in SITES[service] for path in folder.glob(pattern) if path.is_file())
@@ -152,11 +137,11 @@ def other_firewall_tables() -> list[str]:
 
 def report() -> dict[str, object]:
     """Return the JSON document that this program prints."""
-    managed, packages = managed_paths(), Packages()
+    managed = managed_paths()
     configs = {
         name: path for name, path in CONFIGS.items() if path not in managed and not packages.is_original(path)
     }
-    enabled = {name: custom_sites(name, packages) for name in SITES if CONFIGS[name] not in managed}
+    enabled = {name: custom_sites(name) for name in SITES if CONFIGS[name] not in managed}
     tables = json.loads(read_text(f"{STATE_DIR}/ledger.json") or "{}").get("tables", [])
     return {
         "sockets": listening_sockets(),

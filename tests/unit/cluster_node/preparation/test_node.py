@@ -2,6 +2,7 @@
 
 import json
 import time
+from pathlib import Path
 
 import pytest
 
@@ -40,10 +41,12 @@ def test_a_valid_hostname_is_not_changed(current: str, after: str) -> None:
     assert node.choose_hostname(current, "db1", HOSTS) == after
 
 
-def test_only_repositories_added_by_cluster_are_listed() -> None:
-    assert node.added_repositories(["debian.sources", "cluster-mysql.sources", ".cluster-xcluster-a.sources"]) == [
-        "mysql"
-    ]
+def test_only_repositories_added_by_cluster_are_listed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(node.packages.apt, "SOURCES", str(tmp_path / "sources"))
+    (tmp_path / "sources.d").mkdir()
+    for name in ("debian.sources", "cluster-mysql.sources", ".cluster-xcluster-a.sources"):
+        (tmp_path / "sources.d" / name).touch()
+    assert node.packages.added_repositories() == ["mysql"]
 
 
 def test_unmanaged_ssh_keys_are_kept() -> None:

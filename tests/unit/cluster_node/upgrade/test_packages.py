@@ -12,6 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from cluster_node.packages import PackageError, apt, apt_updates
 from cluster_node.upgrade import packages
 
 SIMULATION = """\
@@ -24,7 +25,7 @@ Conf libssl3 (3.0.17-1 Debian:12.12/oldstable [amd64])
 
 
 def test_updates_are_read_from_a_simulation() -> None:
-    assert packages.parse_updates(SIMULATION, ["nginx-light"]) == [
+    assert apt_updates.parse_updates(SIMULATION, ["nginx-light"]) == [
         {"name": "libssl3", "old": "3.0.15-1", "new": "3.0.17-1", "security": True, "held": False},
         {"name": "nginx-light", "old": "1.22.1-9", "new": "1.22.1-10", "security": False, "held": True},
     ]
@@ -48,9 +49,10 @@ class Apt:
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch, *removed: str) -> None:
         self.removed = removed
-        monkeypatch.setattr(packages, "run", self.run)
+        for module in (apt, apt_updates):
+            monkeypatch.setattr(module, "run", self.run)
 
-    def run(self, words: list[str]) -> str:
+    def run(self, *words: str) -> str:
         if words[0] == "apt-cache":
             return "  openssl | 3.0.17 | http://mirror Packages\n   nginx | 1.22.1-9 | http://mirror Packages\n"
         return "".join(f"Remv {name} [1.0]\n" for name in self.removed) if words[0] == "apt-get" else "shop libold"
@@ -60,16 +62,16 @@ def test_a_release_upgrade_that_would_remove_manually_installed_packages_is_refu
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     Apt(monkeypatch, "libold", "python3.11")
-    packages.check_removals()
+    apt_updates.check_release_upgrade()
     Apt(monkeypatch, "libold", "shop")
-    with pytest.raises(packages.UpgradeError, match="would remove shop;"):
-        packages.check_removals()
+    with pytest.raises(PackageError, match="would remove shop;"):
+        apt_updates.check_release_upgrade()
 
 
 def test_the_versions_that_mirrors_offer_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     Apt(monkeypatch)
-    assert packages.versions_on_mirrors(["openssl", "nginx"]) == {("openssl", "3.0.17"), ("nginx", "1.22.1-9")}
-    assert packages.versions_on_mirrors([]) == set()
+    assert apt_updates.versions_on_mirrors(["openssl", "nginx"]) == {("openssl", "3.0.17"), ("nginx", "1.22.1-9")}
+    assert apt_updates.versions_on_mirrors([]) == set()
 
 
 @pytest.mark.parametrize(
@@ -92,7 +94,7 @@ def test_a_new_release_needs_space_on_each_file_system(
     if not expected:
         packages.check_disk_space()
         return
-    with pytest.raises(packages.UpgradeError, match=expected):
+    with pytest.raises(PackageError, match=expected):
         packages.upgrade_release("bookworm", "trixie")
 
 
@@ -124,20 +126,20 @@ def test_an_unreachable_mirror_is_an_error(own_apt: Path) -> None:
         closed.bind(("127.0.0.1", 0))
         source = f"deb http://127.0.0.1:{closed.getsockname()[1]}/debian bookworm main"
         (own_apt / "etc/apt/sources.list").write_text(source)
-        with pytest.raises(packages.UpgradeError, match="Failed to fetch"):
+        with pytest.raises(PackageError, match="Failed to fetch"):
             packages.list_updates()
 
 
 def test_updating_the_lists_waits_for_their_lock(monkeypatch: pytest.MonkeyPatch) -> None:
     errors = ["E: Could not get lock /var/lib/apt/lists/lock"] * 2
 
-    def run(_: list[str]) -> None:
+    def run(*_: str) -> None:
         if errors:
-            raise packages.UpgradeError(errors.pop())
+            raise PackageError(errors.pop())
 
-    monkeypatch.setattr(packages, "run", run)
+    monkeypatch.setattr(apt, "run", run)
     monkeypatch.setattr(packages.time, "sleep", lambda _: None)
-    packages.update_index()
+    assert not apt.update_index()
     assert not errors
 
 
@@ -145,13 +147,10 @@ def test_updating_the_lists_waits_for_their_lock(monkeypatch: pytest.MonkeyPatch
 @pytest.mark.usefixtures("own_apt")
 def test_dependencies_stay_automatic(monkeypatch: pytest.MonkeyPatch, code: int) -> None:
     """A script stands in for the installation, which marks the named packages as manual."""
-    codes: list[int] = []
-    monkeypatch.setattr(packages, "APT", ("sh", "-c", f"apt-mark manual shop libshop; exit {code}"))
-    monkeypatch.setattr(packages, "complete_interrupted", lambda: None)
-    monkeypatch.setattr(packages, "run_in_unit", lambda command: codes.append(subprocess.call(command)))
-    packages.run(["apt-mark", "auto", "libshop"])
-    packages.install({"shop": "2", "libshop": "2"})
-    assert (packages.run(["apt-mark", "showauto"]).split(), codes) == (["libshop"], [code])
+    monkeypatch.setattr(apt_updates, "PATIENT_APT", ("sh", "-c", f"apt-mark manual shop libshop; exit {code}"))
+    apt.run("apt-mark", "auto", "libshop")
+    assert subprocess.call(apt_updates.install_versions_command({"shop": "2", "libshop": "2"})) == code
+    assert apt.run("apt-mark", "showauto").split() == ["libshop"]
 
 
 @pytest.fixture
@@ -161,7 +160,7 @@ def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[Path, Path]:
     sources.write_text("deb http://mirror bookworm main")
     monkeypatch.setattr(packages, "UNFINISHED_MARKER", str(mark))
     monkeypatch.setattr(packages, "SAVED_SOURCES", f"{mark}-sources")
-    monkeypatch.setattr(packages, "source_files", lambda: [str(sources)])
+    monkeypatch.setattr(packages.packages, "source_files", lambda: [str(sources)])
     monkeypatch.setattr(packages, "complete_interrupted", lambda: None)
     monkeypatch.setattr(packages, "check_disk_space", lambda: None)
     return sources, mark
@@ -175,16 +174,16 @@ def test_an_interrupted_upgrade_checks_the_removals_again(
     The repeated upgrade is refused because it would remove the package `shop`, and the old sources are restored.
     """
 
-    def lose_power(_: list[str]) -> str:
+    def lose_power(*_: str) -> str:
         raise KeyboardInterrupt
 
     sources, mark = files
-    monkeypatch.setattr(packages, "run", lose_power)
+    monkeypatch.setattr(apt, "run", lose_power)
     with pytest.raises(KeyboardInterrupt):
         packages.upgrade_release("bookworm", "trixie")
     assert ("trixie" in sources.read_text(), mark.read_text()) == (True, "trixie")
     Apt(monkeypatch, "shop")
-    with pytest.raises(packages.UpgradeError, match="would remove shop"):
+    with pytest.raises(PackageError, match="would remove shop"):
         packages.upgrade_release("bookworm", "trixie")
     assert ("bookworm" in sources.read_text(), mark.exists()) == (True, False)
 
@@ -209,15 +208,15 @@ def test_a_node_records_an_unfinished_release_upgrade(
     sources, mark = files
 
     def fail(_: list[str]) -> None:
-        raise packages.UpgradeError("dpkg failed")
+        raise PackageError("dpkg failed")
 
     Apt(monkeypatch, "shop")
-    with pytest.raises(packages.UpgradeError, match="would remove shop"):
+    with pytest.raises(PackageError, match="would remove shop"):
         packages.upgrade_release("bookworm", "trixie")
     assert ("bookworm" in sources.read_text(), mark.exists()) == (True, False)
     Apt(monkeypatch)
     monkeypatch.setattr(packages, "run_in_unit", fail)
-    with pytest.raises(packages.UpgradeError, match="dpkg failed"):
+    with pytest.raises(PackageError, match="dpkg failed"):
         packages.upgrade_release("bookworm", "trixie")
     assert ("trixie" in sources.read_text(), mark.read_text()) == (True, "trixie")
     monkeypatch.setattr(packages, "run_in_unit", lambda _: None)
@@ -231,5 +230,5 @@ def test_an_upgrade_that_keeps_the_old_release_fails(files, monkeypatch: pytest.
     Apt(monkeypatch)
     monkeypatch.setattr(packages, "run_in_unit", lambda _: None)
     monkeypatch.setattr(packages, "installed_release", lambda: "bookworm")
-    with pytest.raises(packages.UpgradeError, match="still runs bookworm"):
+    with pytest.raises(PackageError, match="still runs bookworm"):
         packages.upgrade_release("bookworm", "trixie")

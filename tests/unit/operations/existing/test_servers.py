@@ -187,6 +187,7 @@ def test_the_probe_reports_loopback_sockets_and_ownership(tmp_path: Path, monkey
         'tcp LISTEN 0 50 [::ffff:127.0.0.1]:2181 *:* users:(("java",pid=8,fd=6))',
     ]
     monkeypatch.setattr(probe, "ROOT", tmp_path)
+    monkeypatch.setattr(probe.packages.dpkg, "ROOT", tmp_path)
     monkeypatch.setattr(probe, "output_lines", lambda program, *_: sockets if program == "ss" else [])
     redis = server("redis-server", "redis-server", 6379, paths=["/run/redis.sock"], package="redis-server")
     others = [server("", ZOOKEEPER, 2181), server("memcached", running=False)]

@@ -9,8 +9,8 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.providers.containers import image
-from cluster_cli.providers.containers.image import build_error, mmdebstrap_command, progress_line, with_mariadb
-from cluster_cli.providers.containers.recipe import Recipe
+from cluster_cli.providers.containers.image import build_error, progress_line, with_mariadb
+from cluster_cli.providers.containers.recipe import Recipe, mmdebstrap_command
 
 RECIPE = Recipe(sources=("deb http://mirror.example/debian bookworm main",))
 

@@ -8,9 +8,11 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
-from ansible_collections.cluster.core.plugins.module_utils import dpkg
 
-NOT_FOUND = 1  # exit code of dpkg-query if it does not know one of the packages
+from cluster_cli.base.node_programs import package_manager_script
+from cluster_node import packages
+
+NOT_FOUND = 1  # exit code of the query if it does not know one of the packages
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
@@ -24,15 +26,16 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         if not missing or self._task.check_mode:
             diff = {"prepared": "".join(f"+{name}\n" for name in missing)}
             return {"changed": bool(missing), "missing": missing, "versions": installed, "diff": diff}
+        arguments = {"name": wanted, "package_manager": package_manager_script()}
         result: dict[str, Any] = self._execute_module(
-            module_name="cluster.core.packages", module_args={"name": wanted}, task_vars=task_vars
+            module_name="cluster.core.packages", module_args=arguments, task_vars=task_vars
         )
         return result
 
     def _installed_versions(self, names: Sequence[str]) -> dict[str, str]:
         """Return the version of each package in `names` that is installed."""
-        output = self._low_level_execute_command(shlex.join([*dpkg.QUERY, *names]))
+        output = self._low_level_execute_command(shlex.join([*packages.QUERY, *names]))
         if output["rc"] not in (0, NOT_FOUND):
-            reason = output["stderr"].strip() or f"dpkg-query exited with code {output['rc']}"
+            reason = output["stderr"].strip() or f"the query exited with code {output['rc']}"
             raise AnsibleActionFail(f"cannot list the packages of this node: {reason}")
-        return dict(dpkg.parse_versions(output["stdout"]))
+        return packages.parse_installed(output["stdout"])

@@ -11,14 +11,9 @@ import shutil
 PYTHON_FOLDERS = ("/etc/cluster", "/usr/local/lib/cluster")  # Python programs write bytecode there
 STANDARD_PARENTS = ("/", "/usr/local")  # parents of directories that exist on every Debian system
 CERTIFICATE = "/.ssh/id_cluster-cert.pub"  # the key pair is in the same directory
-LEFT_BY_PURGE = {
-    "haproxy": "/var/lib/haproxy/dev/log",
-    "mariadb-server": "/etc/mysql/debian.cnf",
-    "nginx-common": "/var/www/html/index.nginx-debian.html",
-}
 
 
-def remove(module, changes):
+def remove(packages, changes):
     """Remove leftovers of the cluster that are not listed in the ledger `changes`.
 
     Call this after the files and packages in the ledger have been removed.
@@ -27,20 +22,18 @@ def remove(module, changes):
         for cache in glob.glob(f"{folder}/**/__pycache__", recursive=True):
             shutil.rmtree(cache)
     private_keys = [path[: -len("-cert.pub")] for path in changes["created"] if path.endswith(CERTIFICATE)]
-    left_by_purge = [path for package, path in LEFT_BY_PURGE.items() if package in changes["packages"]]
+    left_by_purge = [path for package, path in packages.LEFT_BY_REMOVAL.items() if package in changes["packages"]]
     paths = [*left_by_purge, *private_keys, *(f"{path}.pub" for path in private_keys)]
     for path in paths:
         if os.path.exists(path):
             os.unlink(path)
-    remove_folders(module, [*changes["created"], *paths])
+    remove_folders(packages, [*changes["created"], *paths])
 
 
-def remove_folders(module, paths):
+def remove_folders(packages, paths):
     """Remove each parent directory of these files if it is empty and belongs to no package."""
     folders = {folder for path in paths for folder in parent_folders(path) if os.path.isdir(folder)}
-    rc, out, err = module.run_command(["dpkg", "-S", *sorted(folders)])
-    packaged = {line.rpartition(": ")[2] for line in out.splitlines()}
-    for folder in sorted(folders - packaged, key=len, reverse=True):
+    for folder in sorted(folders - packages.files().keys(), key=len, reverse=True):
         if not os.listdir(folder):
             os.rmdir(folder)
 

@@ -5,18 +5,19 @@ The action plugin of the same name runs this module only if a package is missing
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cluster.core.plugins.module_utils import apt, dpkg, ledger, umask
+from ansible_collections.cluster.core.plugins.module_utils import ledger, package_manager, umask
 
 DOCUMENTATION = r"""
 module: packages
-short_description: Install Debian packages
+short_description: Install packages
 description:
-  - Queries dpkg first, because that is much faster than starting APT. Runs apt-get only if a package is missing.
+  - Queries the package database first, which is fast. Starts the installer only if a package is missing.
   - Does not start services at installation. A service starts later, when it is configured.
   - After a failure, tries again with a new package index, because an old index might list files that no longer
     exist. If the index cannot be updated because a repository is unreachable, the existing index is used.
 options:
   name: {description: The packages., type: list, elements: str, required: true}
+  package_manager: {description: Set by the action plugin., type: str}
 author: the cluster maintainers
 """
 
@@ -39,19 +40,6 @@ versions:
 """
 
 
-def list_packages(module):
-    """Return dpkg's list of all packages, or fail.
-
-    A failed query must not count as an empty list, because the user's packages would then be recorded as
-    installed by `cluster`.
-    """
-    rc, out, err = module.run_command(list(dpkg.QUERY), expand_user_and_vars=False)
-    if rc != 0:
-        reason = err.strip() or f"dpkg-query exited with code {rc}"
-        module.fail_json(msg=f"cannot list the packages of this node: {reason}")
-    return out
-
-
 def record(added, removed, configured):
     """Record changed packages. `configured` lists the packages whose configuration was on the node before."""
     recorded = ledger.read()["packages"]  # `cluster` installed these earlier, and wrote their configuration
@@ -60,36 +48,38 @@ def record(added, removed, configured):
     ledger.add("removed", removed)
 
 
-def install(module, wanted):
-    """Install the missing packages, and return the result of the task."""
-    listing = list_packages(module)
-    before = dpkg.parse_versions(listing)
-    missing = [name for name in wanted if name not in before]
+def install(packages, wanted):
+    """Install the missing packages with `cluster_node.packages`, and return the result of the task."""
+    before, configured = packages.installed(), packages.with_old_config()
+    missing, failure = [name for name in wanted if name not in before], {}
     ledger.record_initial_state()
-    error = apt.install(module, missing) if missing else ""
-    after = dpkg.parse_versions(list_packages(module))
+    try:
+        if missing:
+            packages.install(missing)
+    except packages.PackageError as error:  # some packages may have been installed nevertheless
+        failure = {"failed": True, "msg": f"cannot install {', '.join(missing)}: {error}"}
+    after = packages.installed()
     added, removed = sorted(after.keys() - before.keys()), sorted(before.keys() - after.keys())
-    record(added, removed, dpkg.parse_versions(listing, "config-files"))  # includes dependencies
+    record(added, removed, configured)  # includes dependencies
     lines = [*(f"+{name} {after[name]}\n" for name in added), *(f"-{name} {before[name]}\n" for name in removed)]
-    result = {
+    return {
+        **failure,
         "changed": after != before,
         "missing": missing,
         "versions": {name: after[name] for name in wanted if name in after},
         "diff": {"prepared": "".join(lines)},
     }
-    if error:
-        module.fail_json(msg=f"cannot install {', '.join(missing)}: {error}", **result)
-    return result
 
 
 def main():
     umask.reset()
-    module = AnsibleModule(argument_spec={"name": {"type": "list", "elements": "str", "required": True}})
-    wanted = module.params["name"]
-    if invalid := [name for name in wanted if name.endswith("-")]:  # apt-get would remove the package
-        module.fail_json(msg=f"{invalid[0]} is not the name of a package")
+    name = {"type": "list", "elements": "str", "required": True}
+    module = AnsibleModule(argument_spec={"name": name, **package_manager.ARGUMENT})
+    packages = package_manager.load(module)
     try:
-        module.exit_json(**install(module, wanted))
+        module.exit_json(**install(packages, module.params["name"]))
+    except packages.PackageError as error:
+        module.fail_json(msg=str(error))
     except OSError as error:
         module.fail_json(msg=f"cannot install the packages and record them for `cluster down`: {error}")
 

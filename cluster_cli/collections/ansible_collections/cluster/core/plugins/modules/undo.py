@@ -13,6 +13,7 @@ from ansible_collections.cluster.core.plugins.module_utils import (
     folders,
     initial_state,
     ledger,
+    package_manager,
     umask,
     unlisted_files,
 )
@@ -41,6 +42,7 @@ options:
         virtual IP, and an old database server would serve outdated data.
     type: bool
     default: true
+  package_manager: {description: Set by the action plugin., type: str}
 author: the cluster maintainers
 """
 
@@ -66,18 +68,13 @@ left:
   returned: changed
 """
 
-# Answers "no" to the package's debconf question whether a purge should delete the databases. An administrator
-# might have answered "yes" earlier, and purging the package would then delete the databases.
-KEEP_DATA = "mariadb-server mariadb-server/postrm_remove_databases boolean false\n"
-APT = ["apt-get", "-yq", "-o", "DPkg::Lock::Timeout=120"]
-NONINTERACTIVE = {"DEBIAN_FRONTEND": "noninteractive"}
 # The comment (GECOS) of accounts that cluster_node/access/accounts.py created.
 OPERATOR_COMMENT = "cluster operator"
 
 
-def run(module, command, data=None):
-    """Run a program with `data` as its standard input. Fail the task if the program fails."""
-    rc, out, err = module.run_command(command, environ_update=NONINTERACTIVE, data=data)
+def run(module, command):
+    """Run a program. Fail the task if the program fails."""
+    rc, out, err = module.run_command(command)
     if rc != 0:
         module.fail_json(msg=f"{' '.join(command)} failed: {(err or out).strip()}")
 
@@ -93,42 +90,16 @@ def lock_operators(module):
             run(module, ["usermod", "--expiredate", "1", account.pw_name])
 
 
-def purge_obstacle(module, packages):
-    """Return why installed packages cannot be purged; empty if they can."""
-    rc, out, err = module.run_command(["apt-get", "-s", "purge", *packages])
-    would_remove = {line.split()[1] for line in out.splitlines() if line.startswith(("Purg ", "Remv "))}
-    if others := sorted(would_remove - set(packages)):
-        return f"{', '.join(others)} would be removed, too"
-    return (err.strip() or f"apt-get exited with code {rc}") if rc != 0 else ""
-
-
-def purge(module, packages, configured):
-    """Purge installed packages. Packages in `configured` are only removed, to keep the user's configuration."""
-    if "mariadb-server" in packages:
-        run(module, ["debconf-set-selections"], data=KEEP_DATA)
-    if to_remove := [name for name in packages if name in configured]:
-        run(module, [*APT, "remove", *to_remove])
-    if to_purge := [name for name in packages if name not in configured]:
-        run(module, [*APT, "purge", *to_purge])
-
-
-def reinstall(module, packages):
+def reinstall(packages, names):
     """Install packages that were removed because of conflicts. Return their units and any error messages."""
-    if not packages:
+    if not names:
         return [], []
-    rc, out, err = module.run_command(
-        [*APT, "--no-install-recommends", "install", *packages], environ_update=NONINTERACTIVE
-    )
-    if rc != 0:
-        reason = (err or out).strip()
-        return [], [
-            f"packages {' '.join(packages)}, which the cluster removed, cannot be installed again: {reason}"
-        ]
-    rc, out, err = module.run_command(["dpkg", "-L", *packages])
-    paths = (
-        path for path in out.splitlines() if "/systemd/system/" in path and path.endswith(initial_state.UNIT_TYPES)
-    )
-    return [os.path.basename(path) for path in paths], []
+    try:
+        packages.install(names)
+    except packages.PackageError as error:
+        return [], [f"packages {' '.join(names)}, which the cluster removed, cannot be installed again: {error}"]
+    paths = (path for path in packages.files(names) if "/systemd/system/" in path)
+    return [os.path.basename(path) for path in paths if path.endswith(initial_state.UNIT_TYPES)], []
 
 
 def restore_files(changes):
@@ -172,7 +143,7 @@ def restore_hostname_and_zone(initial):
             os.symlink(initial["localtime"], "/etc/localtime")
 
 
-def undo(module, changes):
+def undo(module, packages, changes):
     """Undo all changes. Return the units that were started again, and a message for each item that remains."""
     initial, data = initial_state.read(), data_folders(module.params["data_folders"])
     stopped, restart_previous = accepted_services.read()["stopped"], module.params["restart_previous"]
@@ -190,13 +161,13 @@ def undo(module, changes):
     run(module, ["systemctl", "daemon-reload"])
     if units.exists("ssh"):
         run(module, ["systemctl", "try-reload-or-restart", "ssh"])
-    restarted, kept = restore_services(module, units, changes)
+    restarted, kept = restore_services(module, packages, units, changes)
     units.remove_broken_links()
-    unlisted_files.remove(module, changes)
+    unlisted_files.remove(packages, changes)
     return restarted, [*kept, *describe_remaining(initial, changes, data)]
 
 
-def restore_services(module, units, changes):
+def restore_services(module, packages, units, changes):
     """Purge and reinstall packages, and restore the services that the machine originally had.
 
     Return the units that were started again, and a message for each item that remains. If the node's initial state
@@ -205,12 +176,12 @@ def restore_services(module, units, changes):
     """
     before_purge, after_purge = (units.changed, []) if units.initial else ([], units.changed)
     restarted, kept = units.restore(before_purge)
-    installed = [name for name in changes["packages"] if module.run_command(["dpkg", "-s", name])[0] == 0]
-    if installed and (obstacle := purge_obstacle(module, installed)):
+    installed = sorted({*changes["packages"]} & packages.known())
+    if installed and (obstacle := packages.removal_obstacle(installed)):
         units.restore(after_purge)
         module.fail_json(msg=f"packages were not removed: {obstacle}. Files and services are restored")
-    purge(module, installed, changes["configured"])
-    reinstalled_units, missing = reinstall(module, changes["removed"])
+    packages.remove(installed, changes["configured"])
+    reinstalled_units, missing = reinstall(packages, changes["removed"])
     restarted_later, failed = units.restore([*after_purge, *reinstalled_units])
     return restarted + restarted_later, [*kept, *missing, *failed]
 
@@ -222,15 +193,20 @@ def main():
             "data_folders": {"type": "dict", "default": {}},
             "masked_units": {"type": "list", "elements": "str", "default": []},
             "restart_previous": {"type": "bool", "default": True},
+            **package_manager.ARGUMENT,
         },
         supports_check_mode=True,
     )
+    packages = package_manager.load(module)
     changes = ledger.read()
     if module.check_mode or not any(changes.values()):
         if not module.check_mode:  # an `up` that changed nothing may still have written accepted.json
             shutil.rmtree(ledger.FOLDER, ignore_errors=True)
         module.exit_json(changed=any(changes.values()), removed=changes)
-    restarted, kept = undo(module, changes)
+    try:
+        restarted, kept = undo(module, packages, changes)
+    except packages.PackageError as error:
+        module.fail_json(msg=str(error))
     shutil.rmtree(ledger.FOLDER)
     shutil.rmtree("/run/cluster", ignore_errors=True)
     shutil.rmtree("/run/cluster-code", ignore_errors=True)
