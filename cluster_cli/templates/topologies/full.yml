@@ -48,7 +48,7 @@ nodes:
   web2: {}
   db1:
     site: rack-a
-    # release: sid # Debian release of a lab node; default: as in `lab`
+    # release: sid # Debian release of this node; default: as in `lab` or `system`
     # ipv6_address: 2001:db8::41
     # addresses: {management: 10.0.1.41, storage: 10.0.3.41} # in the additional networks; automatic in a lab
     # take_over: true # lets `cluster` take over interfaces from ifupdown, NetworkManager or netplan
@@ -67,6 +67,7 @@ nodes:
 #   site: rack-a
 
 system:
+  # release: trixie # Debian release of existing machines; default: any
   timezone: Etc/UTC
   locale: C.UTF-8
   packages: [tcpdump] # installed on every node, in addition to the packages that the roles need

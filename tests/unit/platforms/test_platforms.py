@@ -26,8 +26,8 @@ def strings(path: Path) -> list[str]:
 def test_the_name_of_a_package_stands_once() -> None:
     counts = Counter(strings(Path(debian.__file__)))
     assert {name for name in NAMES if counts[name] > 1 and "{}" not in name} <= {debian.SUDO, "chrony"}
-    # Names without a hyphen, and those of Prometheus's programs, are also the names of units.
-    distinct = {name for name in NAMES if "-" in name and not name.startswith("prometheus-")}
+    # Names without a hyphen, and those of Prometheus's programs and of Ganesha, are also the names of units.
+    distinct = {name for name in NAMES if "-" in name and not name.startswith(("prometheus-", "nfs-"))}
     in_services = {text for path in ROOT.glob("cluster_cli/services/**/*.py") for text in strings(path)}
     assert not distinct & in_services
 
@@ -49,7 +49,7 @@ def test_a_related_distribution_changes_only_what_differs() -> None:
         ("{}", False),
         ("{release: trixie}", False),
         ("{release: bookworm}", True),
-        ("{release: bookworm, repositories: {new: {uri: 'file:/srv', suite: ./, key: key.asc}}}", False),
+        ("{release: bookworm, repositories: {new: {uri: 'file:/srv', suite: ./, signed_by: key.asc}}}", False),
     ],
 )
 def test_software_is_refused_only_if_the_system_is_known_to_lack_it(system: str, refused: bool) -> None:
