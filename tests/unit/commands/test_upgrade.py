@@ -250,3 +250,10 @@ def test_a_node_that_could_not_get_its_data_is_not_given_the_old_release(
     (tmp_path / "topology.yml").write_text(STORES.replace("bookworm", "trixie"))
     args = ["node", "replace", node, "--release", "bookworm", "--dry-run", "-C", str(tmp_path)]
     assert f"{node} cannot go back to bookworm" in str(CliRunner().invoke(cluster, args, obj=Session()).exception)
+
+
+@pytest.mark.parametrize("system", ["", "system: {release: bookworm}\n"])
+def test_the_topology_follows_a_machine_to_its_new_release(tmp_path: Path, system: str) -> None:
+    (tmp_path / "topology.yml").write_text(MACHINES + system)
+    change = release_upgrade.release_change(Workspace.open(tmp_path), "web1", "trixie")
+    assert (change and change.topology.nodes["web1"].release) == ("trixie" if system else None)
