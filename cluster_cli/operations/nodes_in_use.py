@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.document import node_reachability
 from cluster_cli.control.database.replace import refuse_running_servers
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.operations.removed_nodes import removed_nodes
@@ -11,6 +12,7 @@ from cluster_cli.operations.upgrade.losses import refuse_removed_backups
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.history import rundir
+from cluster_cli.services.backup.status import STATUS as BACKUPS
 from cluster_cli.topology.model import Topology
 
 
@@ -54,7 +56,8 @@ def refuse_backup_nodes(workspace: Workspace, nodes: Sequence[str]) -> None:
     """Raise ClusterError if these nodes store backups, and no other node has backups that passed restore tests."""
     backup = workspace.topology.backup
     if backup and {*nodes} & {*backup.nodes}:
-        refuse_removed_backups(gather(workspace.topology, workspace.inventory), nodes)
+        document = gather(workspace.topology, workspace.inventory)
+        refuse_removed_backups(BACKUPS.of(document), node_reachability(document), nodes)
 
 
 def unreachable_machines(workspace: Workspace, nodes: Sequence[str]) -> dict[str, str]:

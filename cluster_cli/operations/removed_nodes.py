@@ -12,7 +12,7 @@ from cluster_cli.providers.interface import Provider
 from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
-from cluster_cli.services.backup.status import QUERY, last_runs
+from cluster_cli.services.backup.status import QUERY, Backups, last_runs
 from cluster_cli.services.backup.status import STATUS as BACKUPS
 from cluster_cli.services.database.status import STATUS as DATABASES
 from cluster_cli.services.database.status_rows import DatabaseRow
@@ -54,10 +54,10 @@ def remove(run: Run, names: Sequence[str]) -> None:
         workspace = run.workspace
         provider, document = open_provider(workspace), gather(workspace.topology, workspace.render())
         refuse_data_loss(names, DATABASES.of(document))
-        if BACKUPS.of(document):
-            refuse_removed_backups(
-                with_backups(document, {name: backup_report(provider, name) for name in names}), names
-            )
+        if backups := BACKUPS.of(document):
+            reports = {name: backup_report(provider, name) for name in names}
+            reachable = {name: report is not None for name, report in reports.items()}
+            refuse_removed_backups(with_backups(backups, reports), reachable, names)
         provider.remove(names, lambda node, text: run.emit(Step(STAGE, text, node, keep=True)))
 
 
@@ -77,19 +77,18 @@ def backup_report(provider: Provider, node: str) -> Mapping[str, Any] | None:
     return result.json({}) or None
 
 
-def with_backups(document: Mapping[str, Any], reports: Mapping[str, Mapping[str, Any] | None]) -> dict[str, Any]:
-    """Return the status document, extended by the backups of nodes that are not in the topology.
+def with_backups(known: Backups, reports: Mapping[str, Mapping[str, Any] | None]) -> Backups:
+    """Return the known backups, extended by those of nodes that are not in the topology.
 
     `reports` has the backup reports of these nodes. An unreachable node is assumed to have backups of
     everything.
     """
-    backups = {name: dict(runs) for name, runs in document["backups"].items()}
+    backups = {name: dict(runs) for name, runs in known.items()}
     for node, report in reports.items():
         for name, runs in backups.items():
             if report is None or name in report.get("databases", {}):
                 runs[node] = last_runs(report or {}, name, time.time(), BACKUP_KINDS)
-    reachable = {node: {"reachable": report is not None} for node, report in reports.items()}
-    return {**document, "backups": backups, "nodes": {**document["nodes"], **reachable}}
+    return backups
 
 
 def refuse_data_loss(names: Sequence[str], databases: Mapping[str, DatabaseRow]) -> None:

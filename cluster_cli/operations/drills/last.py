@@ -1,12 +1,12 @@
 """Find the most recent drills of a cluster, for `cluster status`."""
 
 import json
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from itertools import islice
 from pathlib import Path
-from typing import Any
 
 from cluster_cli.runs.history import rundir
+from cluster_cli.services.monitoring.last_runs import RunRow
 
 MAX_RECENT = 5
 RESULTS_FILE = "drills.json"
@@ -14,7 +14,7 @@ VERDICTS = {"ok": "passed", "failed": "failed"}  # maps the result of a run to a
 Row = dict[str, str]
 
 
-def last_drills(state: Path, runs: Iterable[Mapping[str, Any]]) -> list[Row]:
+def last_drills(state: Path, runs: Iterable[RunRow]) -> list[Row]:
     """Return the most recent drills with their verdicts, newest first.
 
     Args:
@@ -42,6 +42,6 @@ def read_results(path: Path) -> Iterator[Row]:
         yield {key: row[key] for key in ("drill", "verdict", "began")}
 
 
-def remote_run_row(run: Mapping[str, Any]) -> Row:
+def remote_run_row(run: RunRow) -> Row:
     """Return the row for a drill run that another control machine started."""
     return {"drill": run["about"], "verdict": VERDICTS.get(run["result"], run["result"]), "began": run["started"]}
