@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.declarations import Certificate, Listener
 from cluster_cli.contract.drills import DrillClient, DrillTarget
 from cluster_cli.contract.members import Members
+from cluster_cli.contract.picture import Group, Layer, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.logs.alerts import alerts
 from cluster_cli.services.logs.rules import RULES
@@ -119,11 +120,19 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
         )
 
 
+def picture(topology: Topology) -> Iterator[Group]:
+    """Yield the receivers."""
+    if nodes := topology.logs.nodes if topology.logs else ():
+        lines = (unit_line("receivers", RECEIVER, nodes),)
+        yield Group(("logs",), "Logs", Layer.SUPPORT, nodes, lines=lines)
+
+
 LOGS = Service(
     name="logs",
     title="Collect logs",
     roles=("logs",),
     on_node=on_node,
+    picture=picture,
     rules=RULES,
     listeners=listeners,
     certificates=lambda topology, _: [Certificate(CERTIFICATE, usage="both")] if topology.logs else [],

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.declarations import Certificate, SystemAccount
+from cluster_cli.contract.picture import Group, Layer, Line, Reading, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.shares.alerts import alerts
 from cluster_cli.services.shares.clients import client_settings
@@ -65,11 +66,41 @@ def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
         yield Certificate(CERTIFICATE, usage="both")
 
 
+def picture(topology: Topology) -> Iterator[Group]:
+    """Yield each share, with the state of its bricks and mounts."""
+    for name, share in topology.shares.items():
+        selector, users = f'{{share="{name}"}}', share.mounting_nodes
+        unhealed = Reading(
+            f"max(cluster_share_unhealed_files{selector})", "<value> to heal", "warn", {0: ("all healed", "ok")}
+        )
+        lines = (
+            node_line("bricks", f"cluster_share_copy_up{selector}", share.members),
+            Line("files", (unhealed,)),
+            *(
+                [node_line("mounts", f"cluster_share_mounted{selector}", users, "mounted", "not mounted")]
+                if users
+                else []
+            ),
+        )
+        duties = {share.arbiter: "arbiter"} if share.arbiter else {}
+        yield Group(
+            ("shares", name),
+            f"Share · {name}",
+            Layer.DATA,
+            share.members,
+            "glusterfs",
+            duties=duties,
+            used_by=users,
+            lines=lines,
+        )
+
+
 SHARES = Service(
     name="shares",
     title="Share files",
     roles=("glusterfs", "share_mounts", "nfs_ganesha"),
     on_node=on_node,
+    picture=picture,
     rules=RULES,
     frontends=frontends,
     listeners=listeners,

@@ -35,7 +35,6 @@ EXAMPLES = [
 ]
 # These services set up every node alike, so they have no nodes of their own.
 ON_EVERY_NODE = {"base", "network", "ssh_trust", "firewall", "distance", "hardening", "access", "certificates"}
-ON_EVERY_NODE |= {"logs", "shares"}  # not declared yet
 
 
 @cache
@@ -80,6 +79,7 @@ def test_every_group_of_the_full_template_is_in_each_format_and_on_the_status_pa
         assert all(group.title in text for text in (svg(picture), mermaid(picture)))
         assert f"<h2>{group.title}" in page
     assert Link(("load_balancers", "edge"), ("databases", "main"), "tcp 3306") in picture.links
+    assert Link(("web", "www"), ("shares", "uploads")) in picture.links
     assert Link(("caches", "sessions"), ("backup",)) in picture.links
 
 

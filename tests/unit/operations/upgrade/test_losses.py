@@ -9,7 +9,7 @@ from cluster_cli.operations.upgrade.releases import describe_data_at_risk
 from cluster_cli.render.load import parse
 from tests.paths import ROOT
 
-from .three_tier import TOPOLOGY
+from .three_tier import TOPOLOGY, document
 
 DONE, NEVER = {"at": "2026-12-01T10:00:00+00:00"}, {"at": None}
 TESTED, UNTESTED, NONE = (
