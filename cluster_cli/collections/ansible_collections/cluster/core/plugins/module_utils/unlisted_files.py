@@ -7,13 +7,16 @@ SSH key pairs, empty directories, and files that remain after a package is purge
 import glob
 import os
 import shutil
+from collections.abc import Iterable, Iterator, Mapping
+from types import ModuleType
+from typing import Any
 
 PYTHON_FOLDERS = ("/etc/cluster", "/usr/local/lib/cluster")  # Python programs write bytecode there
 STANDARD_PARENTS = ("/", "/usr/local")  # parents of directories that exist on every Debian system
 CERTIFICATE = "/.ssh/id_cluster-cert.pub"  # the key pair is in the same directory
 
 
-def remove(packages, changes):
+def remove(packages: ModuleType, changes: Mapping[str, Any]) -> None:
     """Remove leftovers of the cluster that are not listed in the ledger `changes`.
 
     Call this after the files and packages in the ledger have been removed.
@@ -30,7 +33,7 @@ def remove(packages, changes):
     remove_folders(packages, [*changes["created"], *paths])
 
 
-def remove_folders(packages, paths):
+def remove_folders(packages: ModuleType, paths: Iterable[str]) -> None:
     """Remove each parent directory of these files if it is empty and belongs to no package."""
     folders = {folder for path in paths for folder in parent_folders(path) if os.path.isdir(folder)}
     for folder in sorted(folders - packages.files().keys(), key=len, reverse=True):
@@ -38,7 +41,7 @@ def remove_folders(packages, paths):
             os.rmdir(folder)
 
 
-def parent_folders(path):
+def parent_folders(path: str) -> Iterator[str]:
     """Yield the parent directories of a file, except for directories that exist on every system."""
     folder = os.path.dirname(path)
     while os.path.dirname(folder) not in STANDARD_PARENTS:

@@ -4,6 +4,10 @@
 The action plugin of the same name runs this module only if a package is missing.
 """
 
+from collections.abc import Collection, Sequence
+from types import ModuleType
+from typing import Any
+
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import ledger, package_manager, umask
 
@@ -40,7 +44,7 @@ versions:
 """
 
 
-def record(added, removed, configured):
+def record(added: Collection[str], removed: Collection[str], configured: Collection[str]) -> None:
     """Record changed packages. `configured` lists the packages whose configuration was on the node before."""
     recorded = ledger.read()["packages"]  # `cluster` installed these earlier, and wrote their configuration
     ledger.add("configured", [name for name in added if name in configured and name not in recorded])
@@ -48,7 +52,7 @@ def record(added, removed, configured):
     ledger.add("removed", removed)
 
 
-def install(packages, wanted):
+def install(packages: ModuleType, wanted: Sequence[str]) -> dict[str, Any]:
     """Install the missing packages with `cluster_node.packages`, and return the result of the task."""
     before, configured = packages.installed(), packages.with_old_config()
     missing, failure = [name for name in wanted if name not in before], {}
@@ -71,7 +75,7 @@ def install(packages, wanted):
     }
 
 
-def main():
+def main() -> None:
     umask.reset()
     name = {"type": "list", "elements": "str", "required": True}
     module = AnsibleModule(argument_spec={"name": name, **package_manager.ARGUMENT})

@@ -6,6 +6,9 @@ import os
 import pwd
 import shutil
 import socket
+from collections.abc import Mapping, Sequence
+from types import ModuleType
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cluster.core.plugins.module_utils import (
@@ -72,14 +75,14 @@ left:
 OPERATOR_COMMENT = "cluster operator"
 
 
-def run(module, command):
+def run(module: AnsibleModule, command: Sequence[str]) -> None:
     """Run a program. Fail the task if the program fails."""
     rc, out, err = module.run_command(command)
     if rc != 0:
         module.fail_json(msg=f"{' '.join(command)} failed: {(err or out).strip()}")
 
 
-def lock_operators(module):
+def lock_operators(module: AnsibleModule) -> None:
     """Lock the operator accounts that `cluster` created. Do not delete them, because they own files.
 
     Locking is needed because the cluster's SSH configuration, which ignores ~/.ssh/authorized_keys, is about to be
@@ -90,7 +93,7 @@ def lock_operators(module):
             run(module, ["usermod", "--expiredate", "1", account.pw_name])
 
 
-def reinstall(packages, names):
+def reinstall(packages: ModuleType, names: Sequence[str]) -> tuple[list[str], list[str]]:
     """Install packages that were removed because of conflicts. Return their units and any error messages."""
     if not names:
         return [], []
@@ -102,7 +105,7 @@ def reinstall(packages, names):
     return [os.path.basename(path) for path in paths if path.endswith(initial_state.UNIT_TYPES)], []
 
 
-def restore_files(changes):
+def restore_files(changes: Mapping[str, Any]) -> None:
     """Delete the files that `cluster` created, and restore the files and links that it replaced."""
     user_files = {path for path, mark in changes["placeholders"] if ledger.is_replaced_by_user(path, mark)}
     for path in changes["created"]:
@@ -126,7 +129,7 @@ def restore_files(changes):
         os.symlink(target, path)
 
 
-def restore_modes(changes):
+def restore_modes(changes: Mapping[str, Any]) -> None:
     """Restore the owner and mode of files that are kept."""
     for path, uid, gid, mode in changes["modes"]:
         if os.path.exists(path):
@@ -134,7 +137,7 @@ def restore_modes(changes):
             os.chmod(path, mode)
 
 
-def restore_hostname_and_zone(initial):
+def restore_hostname_and_zone(initial: Mapping[str, Any]) -> None:
     """Restore the host name and time zone. See `initial_state.localtime` for the format of the time zone."""
     socket.sethostname(initial["hostname"])
     if initial["localtime"] is not None and os.path.islink("/etc/localtime"):
@@ -143,7 +146,7 @@ def restore_hostname_and_zone(initial):
             os.symlink(initial["localtime"], "/etc/localtime")
 
 
-def undo(module, packages, changes):
+def undo(module: AnsibleModule, packages: ModuleType, changes: Mapping[str, Any]) -> tuple[list[str], list[str]]:
     """Undo all changes. Return the units that were started again, and a message for each item that remains."""
     initial, data = initial_state.read(), data_folders(module.params["data_folders"])
     stopped, restart_previous = accepted_services.read()["stopped"], module.params["restart_previous"]
@@ -167,7 +170,9 @@ def undo(module, packages, changes):
     return restarted, [*kept, *describe_remaining(initial, changes, data)]
 
 
-def restore_services(module, packages, units, changes):
+def restore_services(
+    module: AnsibleModule, packages: ModuleType, units: Units, changes: Mapping[str, Any]
+) -> tuple[list[str], list[str]]:
     """Purge and reinstall packages, and restore the services that the machine originally had.
 
     Return the units that were started again, and a message for each item that remains. If the node's initial state
@@ -186,7 +191,7 @@ def restore_services(module, packages, units, changes):
     return restarted + restarted_later, [*kept, *missing, *failed]
 
 
-def main():
+def main() -> None:
     umask.reset()
     module = AnsibleModule(
         argument_spec={
