@@ -9,6 +9,7 @@ import pytest
 from tests.paths import ROOT
 
 MODEL, EXAMPLE = "cluster_cli/topology/model.py", "cluster_cli/templates/topologies/full.yml"
+PACKAGES = "cluster_cli/platforms/debian.py"
 FOLDERS = ("cluster_cli", "cluster_node", "roles", "playbooks")
 SUFFIXES = (".py", ".yml", ".j2", ".toml")
 PROSE = re.compile(r"^\s*(#|description:).*", re.MULTILINE)
@@ -28,12 +29,12 @@ def code_of(path: Path) -> str:
 @pytest.mark.parametrize(
     ("system", "own_paths", "expected"),
     [
-        ("etcd", "etcd|coordination", {MODEL, EXAMPLE}),
-        ("redis(?!patch|tribut)", "redis|caches|cache_clients", {MODEL, EXAMPLE, "pyproject.toml"}),
+        ("etcd", "etcd|coordination", {MODEL, PACKAGES, EXAMPLE}),
+        ("redis(?!patch|tribut)", "redis|caches|cache_clients", {MODEL, PACKAGES, EXAMPLE, "pyproject.toml"}),
         (
             "gluster",
             "gluster|shares|share_mounts|nfs_ganesha|share-lease",
-            {MODEL, "pyproject.toml", "cluster_node/sites/existing.py", "cluster_node/sites/state.py"},
+            {MODEL, PACKAGES, "pyproject.toml", "cluster_node/sites/existing.py", "cluster_node/sites/state.py"},
         ),
     ],
 )
