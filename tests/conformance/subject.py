@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from cluster_cli.contract.members import Members
+from cluster_cli.contract.picture import Group
 from cluster_cli.contract.service import Role, Service
 from cluster_cli.operations.drills.catalogue import Drill, list_drills
 from cluster_cli.topology.model import Topology
@@ -48,6 +49,11 @@ class Subject:
         """Return the groups whose data has a backup of the same name."""
         backups = {drill.target.name for drill in list_drills(self.topology)}
         return [group for group in self.replicated if f"backup/{group.name}" in backups]
+
+    @property
+    def boxes(self) -> list[Group]:
+        """Return the service's boxes in the picture."""
+        return [item for item in self.service.picture(self.topology) if isinstance(item, Group)]
 
     @property
     def first_node(self) -> str:

@@ -1,12 +1,15 @@
 """The steps that every service must pass, in the order in which they run in the lab of an example."""
 
+import html
 import re
 from functools import partial
+from pathlib import Path
 
 import pytest
 from ansible_collections.cluster.core.plugins.module_utils.units import SYSTEM_SERVICES
 
-from tests.e2e.support.command import wait_for
+from tests.e2e.support.command import cluster, wait_for
+from tests.e2e.support.status_page import Browser
 
 from .lab import Lab
 from .subject import Subject
@@ -24,6 +27,31 @@ def test_it_is_set_up_and_verified(lab: Lab, subject: Subject) -> None:
         }
     for group in subject.members:
         assert group.healthy_nodes(status) == {*group.nodes}, group.title
+
+
+def test_it_is_in_the_picture(lab: Lab, subject: Subject) -> None:
+    if not (subject.members or subject.boxes):
+        pytest.skip("it declares no nodes of its own")
+    picture = lab.once("graph", partial(cluster, "graph", lab.stack.folder, "--format", "svg"))
+    assert subject.boxes
+    for box in subject.boxes:
+        assert all(html.escape(text) in picture.out for text in (box.title, *box.nodes)), picture
+
+
+def test_the_status_page_knows_its_state(lab: Lab, subject: Subject, tmp_path: Path) -> None:
+    if not (lines := [line for box in subject.boxes for line in box.lines]):
+        pytest.skip("it declares no lines on the page")
+    if not subject.topology.monitoring:
+        pytest.skip("the example has no monitoring")
+    browser = lab.once("browser", partial(Browser, lab.stack, tmp_path))
+    paths = ["/".join(map(str, box.path)) for box in subject.boxes if box.lines]
+
+    def is_known() -> bool:
+        shown = re.findall(r'data-line="([^"]*)"(.*?)</dd>', browser.get(), re.DOTALL)
+        own = [text for name, text in shown if any(name.startswith(f"{path}/") for path in paths)]
+        return len(own) >= len(lines) and not any("not known" in text for text in own)
+
+    wait_for(f"the page to show the state of {', '.join(paths)}", is_known, 120, every=2)
 
 
 def test_a_second_run_changes_nothing(lab: Lab, subject: Subject) -> None:

@@ -1,5 +1,5 @@
 # The other engines, on Debian 13: nginx as the load balancer, Apache, and Valkey.
-# Services: web load_balancer keepalived caches
+# Services: ntp audit web load_balancer keepalived caches
 name: c-engines
 provider: podman
 lab: {release: trixie}
@@ -7,6 +7,9 @@ network: {subnet: 10.89.231.0/24}
 
 nodes:
   n[1:3]: {}
+
+time: {servers: [n1, n2]}
+audit: {collectors: [n1, n2]}
 
 load_balancers:
   edge:
@@ -22,3 +25,5 @@ web:
 
 caches:
   sessions: {engine: valkey, nodes: [n1, n2, n3], memory: 64m, accounts: {shop: {}}}
+
+monitoring: {nodes: [n2], interval: 5s}

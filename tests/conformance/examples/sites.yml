@@ -19,3 +19,5 @@ databases:
   main-west:
     second_site: {of: main, witness: witness1}
     nodes: [west1, west2]
+
+monitoring: {nodes: [witness1], interval: 5s}

@@ -49,3 +49,14 @@ def test_replicated_data_is_written_and_restored() -> None:
     with_data = {subject.service.name for subject in SUBJECTS if subject.replicated}
     assert with_data == DATA.keys()
     assert with_data == {subject.service.name for subject in SUBJECTS if subject.backed_up}
+
+
+def test_every_service_on_the_status_page_is_in_an_example_with_monitoring() -> None:
+    on_page = [subject for subject in SUBJECTS if any(box.lines for box in subject.boxes)]
+    monitored = {subject.service.name for subject in on_page if subject.topology.monitoring}
+    assert monitored == {subject.service.name for subject in on_page}
+
+
+@pytest.mark.parametrize("subject", SUBJECTS, ids=str)
+def test_a_service_that_clients_need_has_a_drill(subject: Subject) -> None:
+    assert subject.own_drills or not any(group.needed for group in subject.members)
