@@ -2,6 +2,7 @@
 
 import re
 import shlex
+import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -216,6 +217,13 @@ def test_files_named_in_explanations_exist() -> None:
             span for span in INLINE.findall(prose(path)) if re.match(r"(cluster_cli|tests|scripts)/\S+$", span)
         ]
         assert [span for span in named if not (ROOT / span).exists()] == [], relative_name(path)
+
+
+def test_the_picture_of_the_architecture_has_the_layers_in_order() -> None:
+    contracts = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["importlinter"]["contracts"]
+    layers = [layer.split(" | ")[0] for layer in contracts[0]["layers"]]
+    drawn = re.findall(r'"bold">(\w+)<', (DOCS / "pictures/architecture.svg").read_text())
+    assert drawn[: len(layers)] == layers
 
 
 def test_every_exit_code_is_explained() -> None:
