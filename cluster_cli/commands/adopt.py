@@ -57,9 +57,10 @@ def command(
     cluster up office        start managing the machines
     """
     from cluster_cli.base.errors import Exit
-    from cluster_cli.commands.init import new_cluster_name, print_note, write_topology
+    from cluster_cli.commands.init import new_cluster_name, write_topology
     from cluster_cli.commands.show.adopted import show_adopted
     from cluster_cli.operations.adopt.adopt import adopt, adopt_from_inventory
+    from cluster_cli.operations.machine_lists.notes import tell_note
 
     if not hosts and not inventory:
         raise click.UsageError("name at least one HOST, or list the machines with --inventory FILE")
@@ -68,7 +69,7 @@ def command(
     if path.exists() and not force:
         confirm_replacement(path)
     adopted = (
-        adopt_from_inventory(cluster_name, inventory, hosts, print_note)
+        adopt_from_inventory(cluster_name, inventory, hosts, tell_note)
         if inventory
         else adopt(cluster_name, hosts, ssh_config)
     )

@@ -108,9 +108,10 @@ def command(
             code=Exit.USAGE,
         )
     if inventory:
+        from cluster_cli.operations.machine_lists.notes import tell_note
         from cluster_cli.operations.machine_lists.topology import topology_text
 
-        text = topology_text(cluster_name, inventory, print_note)
+        text = topology_text(cluster_name, inventory, tell_note)
     else:
         text = templates.render_template(template, cluster_name)
     write_topology(directory, text)
@@ -119,11 +120,6 @@ def command(
     if inventory:
         check_written(path)
     click.echo(f"next: edit the file, then run `cluster validate {folder}` and `cluster up {folder}`", err=True)
-
-
-def print_note(line: str) -> None:
-    """Print a note on something in a list of machines that is not carried over as it is."""
-    click.echo(f"note: {line}", err=True)
 
 
 def check_written(path: Path) -> None:

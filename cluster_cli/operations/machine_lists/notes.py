@@ -2,11 +2,17 @@
 
 from collections.abc import Callable, Iterable, Sequence
 
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.machine_lists.machine import ListedMachine
 from cluster_cli.topology.ranges import as_range
 
 Report = Callable[[str], None]
+
+
+def tell_note(line: str) -> None:
+    """Report something in a list of machines that is not carried over as it is."""
+    tell(f"note: {line}")
 
 
 def not_carried(setting: str, why: str) -> str:

@@ -8,6 +8,7 @@ from pathlib import Path
 from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.adopt.yaml_text import format_flow
+from cluster_cli.operations.machine_lists.notes import tell_note
 from cluster_cli.operations.machine_lists.read import read_machine_list
 from cluster_cli.operations.machine_lists.topology import node_entry, with_addresses
 from cluster_cli.operations.rolling.changes import Options, Result, write_and_apply
@@ -141,11 +142,6 @@ def new_nodes(
         # every new node, so that no node inherits the `ssh` settings of another new node.
         entries = {name: {**entry, "ssh": copied_ssh | entry.get("ssh", {})} for name, entry in entries.items()}
     return {name: {key: format_flow(value) for key, value in entry.items()} for name, entry in entries.items()}
-
-
-def tell_note(line: str) -> None:
-    """Report something in a list of machines that is not carried over as it is."""
-    tell(f"note: {line}")
 
 
 def refuse_created_nodes(workspace: Workspace) -> None:

@@ -4,12 +4,11 @@ import io
 import os
 import sys
 from collections.abc import Mapping, Sequence
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, nullcontext
 
 from cluster_cli.base.events import Detail, Listener
 from cluster_cli.commands.show.progress.board import Board
 from cluster_cli.commands.show.progress.lines import Lines
-from cluster_cli.commands.show.progress.quiet import Quiet
 from cluster_cli.commands.show.progress.waits import Waits
 
 __all__ = ["Board", "Lines", "create_progress_listener"]
@@ -36,7 +35,7 @@ def create_progress_listener(
     board = Board(estimate or {}, stage_nodes or {})
     stream = sys.stderr or io.StringIO()  # sys.stderr is None if the caller closed it
     if detail == "quiet":
-        return Quiet(board, stream)
+        return nullcontext(Waits(board, stream))  # it is not entered, so it writes no "still running" lines
     if detail == "waits":
         return Waits(board, stream)
     is_dumb_terminal = not stream.isatty() or os.environ.get("TERM", "dumb") in ("", "dumb", "unknown")

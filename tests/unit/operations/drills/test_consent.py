@@ -39,8 +39,7 @@ def test_no_confirmation_is_needed_during_the_window() -> None:
     confirm_drills(workspace, selected, force=False, yes=False)
 
 
-def test_force_needs_a_confirmation_in_the_window_too(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("sys.stdin", None)
+def test_force_needs_a_confirmation_in_the_window_too() -> None:
     workspace, selected = workspace_and_drills()
     with pytest.raises(ClusterError, match="nothing was done") as caught:
         confirm_drills(workspace, selected, force=True, yes=False)
@@ -49,8 +48,7 @@ def test_force_needs_a_confirmation_in_the_window_too(monkeypatch: pytest.Monkey
     confirm_drills(workspace, selected, force=True, yes=True)
 
 
-def test_a_drill_needs_a_confirmation_without_a_window(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("sys.stdin", None)
+def test_a_drill_needs_a_confirmation_without_a_window() -> None:
     topology = parse(TOPOLOGY.partition("slo:")[0])
     with pytest.raises(ClusterError, match="nothing was done"):
         confirm_drills(Workspace(topology, None), workspace_and_drills()[1], force=False, yes=False)  # type: ignore[arg-type]
