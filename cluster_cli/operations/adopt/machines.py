@@ -11,13 +11,13 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.node_programs import with_imports
+from cluster_cli.base.node_programs import source_path, with_imports
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes.collect import Program, collect_all
 from cluster_cli.operations.existing.inspection import probe_source
 from cluster_cli.topology.base import DEFAULT_USER
 
-PROGRAM_DIR = Path(__file__).parent / "on_node"
+PROGRAM_DIR = source_path("cluster_node.sent.adopt").parent
 KEY_TYPES = ("rsa", "ecdsa", "ecdsa_sk", "ed25519", "ed25519_sk", "xmss", "dsa")
 DEFAULT_KEYS = {f"~/.ssh/id_{kind}" for kind in KEY_TYPES}  # ssh tries these keys by default
 
@@ -29,10 +29,10 @@ class Machine:
     Attributes:
         destination: The ssh destination that the user gave.
         ssh: The settings of the connection, as `ssh -G` prints them.
-        configuration: The output of on_node/configuration.py.
-        services: The output of operations/existing/on_node/services.py.
-        databases: The output of operations/existing/on_node/databases.py.
-        replication: The output of on_node/database.py.
+        configuration: The output of sent/adopt/configuration.py.
+        services: The output of sent/existing/services.py.
+        databases: The output of sent/existing/databases.py.
+        replication: The output of sent/adopt/database.py.
     """
 
     destination: str

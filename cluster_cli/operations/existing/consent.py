@@ -3,16 +3,16 @@
 import json
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 
 from cluster_cli.base.caller import ask_consent
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.node_programs import source_path
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.render.workspace import Workspace
 
-PROGRAM = Path(__file__).parent / "on_node" / "accept.py"
+PROGRAM = source_path("cluster_node.sent.existing.accept")
 OPTION = "--replace-services"
 HEADING = "Services in use that `up` will replace, stop or block:"
 

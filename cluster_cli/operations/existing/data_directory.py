@@ -3,16 +3,17 @@
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 from shlex import quote
 
+from cluster_cli.base.node_programs import source_path
+
 DIRECTORY = "/var/lib/mysql"
-PROGRAM = Path(__file__).parent / "on_node" / "databases.py"
+PROGRAM = source_path("cluster_node.sent.existing.databases")
 
 
 @dataclass(frozen=True)
 class DataDirectory:
-    """What a node reports about its database's data directory. on_node/databases.py describes the fields."""
+    """What a node reports about its database's data directory. sent/existing/databases.py describes the fields."""
 
     directory: str = DIRECTORY
     mounted: bool = False

@@ -25,7 +25,7 @@ def check_and_record(workspace: Workspace, reports: Mapping[str, Mapping[str, An
     that had its data.
 
     Args:
-        reports: Each node's output of on_node/databases.py.
+        reports: Each node's output of sent/existing/databases.py.
     """
     data = {node: DataDirectory(**report) for node, report in reports.items()}
     inspected = {node_address(workspace, node) for node in data}

@@ -37,7 +37,7 @@ def check_databases(
     Raises ClusterError if data would be lost or become unavailable.
 
     Args:
-        reports: Each node's output of on_node/databases.py. Nodes that were removed from the topology can be
+        reports: Each node's output of sent/existing/databases.py. Nodes that were removed from the topology can be
             included.
         unreachable: The removed nodes that did not respond.
     """

@@ -4,12 +4,11 @@ import json
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache
-from pathlib import Path
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
-from cluster_cli.base.node_programs import with_imports
+from cluster_cli.base.node_programs import source_path, with_imports
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
@@ -25,7 +24,7 @@ from cluster_cli.services import SERVICES
 STAGE, TITLE = "existing", "Look for data and services in use"
 STATE = "state"
 PRECHECKS = {service.name: service.precheck for service in SERVICES if service.precheck}
-PROGRAM_DIR = Path(__file__).parent / "on_node"
+PROGRAM_DIR = source_path("cluster_node.sent.existing").parent
 TIMEOUT_SECONDS = 90
 RUN_ALL = """
 import contextlib, io, json, sys
@@ -49,7 +48,7 @@ class Inspection:
     Attributes:
         replaced: The services in use that the cluster would replace, stop or block.
         initial_data: The databases that start with existing data.
-        states: For each node, what changed there since the last run (see runs/node_state/program.py).
+        states: For each node, what changed there since the last run (see cluster_node/sent/state.py).
     """
 
     replaced: tuple[services.ReplacedService, ...] = ()
@@ -141,7 +140,7 @@ def run_programs(host: Host, programs: Mapping[str, tuple[str, Sequence[str]]]) 
 
 @cache
 def probe_source(probe: str) -> str:
-    """Return the source code of a probe, which is a program in the directory on_node."""
+    """Return the source code of a probe, which is a program in cluster_node/sent/existing."""
     return with_imports((PROGRAM_DIR / f"{probe}.py").read_text())
 
 

@@ -4,8 +4,8 @@ import json
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
-from pathlib import Path
 
+from cluster_cli.base.node_programs import source_path
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions
 from cluster_cli.operations.existing.services import ReplacedService
@@ -80,7 +80,7 @@ class LostLogin(ReplacedService):
 @cache
 def source() -> str:
     """Return the source code of the probe."""
-    return sessions.bundle_module(server, (Path(__file__).parent / "on_node" / "logins.py").read_text())
+    return sessions.bundle_module(server, (source_path("cluster_node.sent.existing.logins")).read_text())
 
 
 def request(host: Host) -> str:

@@ -52,7 +52,7 @@ def binlog_readers(topology: Topology) -> set[str]:
 def check_releases(topology: Topology, reports: Mapping[str, Mapping[str, Any]]) -> list[tuple[str, str]]:
     """Return (node, warning) for each node whose operating system release is not tested.
 
-    `reports` has each node's output of on_node/releases.py. Raises ClusterError for an unsupported release.
+    `reports` has each node's output of sent/existing/releases.py. Raises ClusterError for an unsupported release.
     """
     systems = {node: report["system"] for node, report in reports.items()}
     for node, system in systems.items():

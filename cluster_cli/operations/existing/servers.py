@@ -11,12 +11,12 @@ from cluster_cli.contract.declarations import Listener
 from cluster_cli.contract.service import Role
 from cluster_cli.operations.existing import services
 from cluster_cli.operations.existing.data_advice import data_advice
-from cluster_cli.operations.existing.on_node.services import CONFIGS
 from cluster_cli.operations.existing.services import STATELESS, ReplacedService
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.platforms import platform_of
+from cluster_node.sent.existing.services import CONFIGS
 
 # Roles use these system services and tools next to the machine's own use of them, and replace nothing.
 SHARED = {"ssh", "sshd", "rsyslog", "rsyslogd", "nftables", "socat", "rsync", "python3", "java"}
@@ -27,7 +27,7 @@ DROP_IN = "/etc/systemd/system/{}.service.d/50-cluster.conf"
 
 @dataclass(frozen=True)
 class Server:
-    """A server on a node. on_node/servers.py describes the attributes."""
+    """A server on a node. sent/existing/servers.py describes the attributes."""
 
     unit: str
     program: str
@@ -93,7 +93,7 @@ def listeners_on(topology: Topology, node: str) -> list[tuple[str, Listener]]:
 
 
 def packages_on(topology: Topology, node: str) -> list[str]:
-    """Return the packages of a node's roles. They are the arguments of on_node/servers.py."""
+    """Return the packages of a node's roles. They are the arguments of sent/existing/servers.py."""
     return sorted({package for _, role in roles_on(topology, node) for package in role.packages})
 
 
@@ -103,8 +103,8 @@ def servers_in_use(
     """Yield the servers of a node that these stages affect, unless the user agreed to that in an earlier run.
 
     Args:
-        report: The node's output of on_node/servers.py.
-        known: The node's output of on_node/services.py.
+        report: The node's output of sent/existing/servers.py.
+        known: The node's output of sent/existing/services.py.
     """
     roles, listeners, managed = roles_on(topology, node), listeners_on(topology, node), set(report["managed"])
     declared = {unit for _, role in roles for unit in role.units}

@@ -7,10 +7,10 @@ from typing import Any
 from cluster_cli.contract.declarations import Listener
 from cluster_cli.contract.host import Host
 from cluster_cli.operations.existing.data_advice import data_advice
-from cluster_cli.operations.existing.on_node.services import CONFIGS
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.topology.model import Topology
+from cluster_node.sent.existing.services import CONFIGS
 
 # These ports belong to Debian's default installation or to client programs. Closing them affects no service, so
 # they are not reported.
@@ -76,7 +76,7 @@ def replaced(
     """Yield the services that these stages would replace, unless the user agreed to that in an earlier run.
 
     Args:
-        reports: Each node's output of on_node/services.py.
+        reports: Each node's output of sent/existing/services.py.
         stages: The names of the stages that will run.
     """
     for node, report in reports.items():

@@ -24,7 +24,7 @@ FOUNDATION_ROLES = (
     "audit",
 )
 DATABASE_ROLES = frozenset(role for stage in STAGES if stage.name == "database" for role in stage.roles)
-# The roles that are applied again if the `databases` digest of a node's state has changed (see program.py).
+# The roles that are applied again if the `databases` digest of a node's state has changed (see sent/state.py).
 DATA_ROLES = DATABASE_ROLES.union(
     *(stage.roles for stage in STAGES if stage.name in ("sites", "backup", "standby"))
 )
@@ -49,7 +49,7 @@ NO_VALID_RESULTS = ValidResults({})
 
 
 def valid_results(report: Mapping[str, Any]) -> ValidResults:
-    """Return the results that are still valid on a node, from the output of program.py."""
+    """Return the results that are still valid on a node, from the output of sent/state.py."""
     record, state = report["record"], report["state"]
     if not record:
         return ValidResults({}, why="no successful run is recorded")

@@ -12,7 +12,6 @@ from cluster_cli.nodes import sessions, ssh
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.playbooks import with_playbooks
 from cluster_cli.render.stages import Stage
-from cluster_cli.runs.node_state import program
 from cluster_cli.runs.node_state.given_files import LocalFiles
 from cluster_cli.runs.node_state.inputs import role_digests, variable_digests
 from cluster_cli.runs.node_state.playbook_inputs import playbook_digests
@@ -29,6 +28,7 @@ from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.platforms import platform_of
 from cluster_node.base import systemd_bus
+from cluster_node.sent import state as program
 
 SOURCE = sessions.bundle_module(systemd_bus, Path(program.__file__).read_text())
 WEB_ROOT = "/srv/www"  # the role `web` writes the web sites to this directory
@@ -55,7 +55,7 @@ class Work:
 
 
 def build_state_request(topology: Topology, node: str, **extra: object) -> str:
-    """Return the argument for program.py, which prints a node's state, or records it if `extra` has `roles`."""
+    """Return the argument for sent/state.py, which prints a node's state, or records it if `extra` has `roles`."""
     virtual = [
         str(virtual_ip.address)
         for balancer in topology.load_balancers.values()
@@ -70,7 +70,7 @@ def plan_work(run: Run, inventory: Inventory, states: Mapping[str, Any], *, full
     """Decide which roles to apply, by comparing their inputs and the nodes' state with the last successful run.
 
     Args:
-        states: The output of program.py, by node.
+        states: The output of sent/state.py, by node.
         full: Whether to apply every role, even if nothing has changed.
     """
     paths = run.workspace.paths

@@ -5,8 +5,8 @@ from typing import Any
 
 from cluster_cli.operations.adopt.listening import Addresses
 from cluster_cli.operations.adopt.nginx.balancer import nginx_balancer
-from cluster_cli.operations.adopt.on_node.configuration import read_with_includes
 from cluster_cli.operations.adopt.source import strip_sources
+from cluster_node.sent.adopt.configuration import read_with_includes
 
 MAIN = "http {\n\tsendfile on;\n\tinclude conf.d/*.conf;\n  include /etc/nginx/sites-enabled/*;\n}\n"
 UPSTREAM = "upstream shop {\n  least_conn; server 10.0.0.21:3000 weight=2;\n  server 10.0.0.22:3000; # new\n}\n"

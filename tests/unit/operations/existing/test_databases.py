@@ -7,8 +7,8 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations.existing.databases import check_databases
-from cluster_cli.operations.existing.on_node import databases as on_node
 from cluster_cli.topology.model import Topology
+from cluster_node.sent.existing import databases as on_node
 
 NODES = {f"db{i}": {"address": f"10.0.0.{i}"} for i in range(1, 5)}
 EMPTY_NODE = {"directory": "/var/lib/mysql", "free": 10**11}

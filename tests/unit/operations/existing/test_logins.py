@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from cluster_cli.operations.existing import logins
-from cluster_cli.operations.existing.on_node import logins as probe
+from cluster_node.sent.existing import logins as probe
 from tests.paths import ROOT
 
 DEBIAN = {

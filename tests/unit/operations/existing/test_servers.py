@@ -12,10 +12,10 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.service import Role
 from cluster_cli.operations.existing import servers
 from cluster_cli.operations.existing.consent import Consent, ServicesInUseError, require_consent
-from cluster_cli.operations.existing.on_node import servers as probe
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.render.load import parse
 from cluster_cli.services import SERVICES
+from cluster_node.sent.existing import servers as probe
 
 TOPOLOGY = parse("""
 name: office
@@ -53,7 +53,7 @@ ZOOKEEPER = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
 def server(
     unit: str, program: str = "", port: int = 0, address: str = "127.0.0.1", **fields: Any
 ) -> dict[str, Any]:
-    """Return an entry of the output of on_node/servers.py."""
+    """Return an entry of the output of sent/existing/servers.py."""
     sockets = [["tcp", address, port]] if port else []
     defaults = {"package": "", "running": True, "untouched": False, "paths": []}
     return {"unit": unit, "program": program, "sockets": sockets, **defaults, **fields}

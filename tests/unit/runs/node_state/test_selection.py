@@ -6,7 +6,6 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.contract.host import Host
-from cluster_cli.runs.node_state import program
 from cluster_cli.runs.node_state.given_files import LocalFiles
 from cluster_cli.runs.node_state.inputs import role_digests
 from cluster_cli.runs.node_state.selection import (
@@ -16,6 +15,7 @@ from cluster_cli.runs.node_state.selection import (
     valid_results,
 )
 from cluster_cli.topology.databases import Database
+from cluster_node.sent import state as program
 
 STATE = {"files": "a", "units": "b", "databases": ""}
 NODE = Host("lb1", "10.0.0.11", ("base", "certificates", "galera", "haproxy", "keepalived"), {})

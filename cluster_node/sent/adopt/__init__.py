@@ -1,0 +1,1 @@
+"""Programs that read the configuration of a machine for `cluster adopt`."""
