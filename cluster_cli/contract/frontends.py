@@ -23,6 +23,7 @@ class ServiceFrontend(Frontend):
         through: The field of the topology that names this load balancer.
         port_field: The field of the topology that sets the port.
         servers: The settings of the backend.
+        tls_only: Whether clients must log in over TLS. Drills and benchmarks send no plain requests there.
     """
 
     mode: Literal["http", "tcp"] = "tcp"
@@ -30,6 +31,7 @@ class ServiceFrontend(Frontend):
     through: FieldPath
     port_field: FieldPath
     servers: Backend
+    tls_only: bool = True
 
 
 def with_service_frontends(topology: Topology, declared: Iterable[ServiceFrontend]) -> Topology:
@@ -62,6 +64,11 @@ def scheme(frontend: Frontend) -> str:
     """Return the protocol of a frontend: http, https, tcp or tls."""
     plain, over_tls = {"http": ("http", "https"), "tcp": ("tcp", "tls")}[frontend.mode]
     return over_tls if frontend.tls else plain
+
+
+def is_tls_only(frontend: Frontend) -> bool:
+    """Return whether a frontend belongs to a service whose clients must log in over TLS."""
+    return isinstance(frontend, ServiceFrontend) and frontend.tls_only
 
 
 def port_field(balancer: str, name: str, frontend: Frontend) -> FieldPath:

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from cluster_cli.contract.frontends import port_field, scheme
+from cluster_cli.contract.frontends import is_tls_only, scheme
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.picture import (
     CLIENTS,
@@ -101,8 +101,7 @@ def frontend_endpoints(topology: Topology, inventory: Inventory) -> Iterator[End
             port = "" if (protocol, frontend.bind) in DEFAULT_PORTS else f":{frontend.bind}"
             for address in [str(frontend.address)] if frontend.address else hosts:
                 url = f"{protocol}://{url_host(address)}{port}" + "/" * (frontend.mode == "http")
-                tls_only = port_field(name, key, frontend)[0] in ("databases", "caches")
-                yield Endpoint(f"{name}/{key}", url, balancer.nodes, tls_only=tls_only)
+                yield Endpoint(f"{name}/{key}", url, balancer.nodes, tls_only=is_tls_only(frontend))
 
 
 def web_endpoints(topology: Topology, inventory: Inventory) -> Iterator[Endpoint]:

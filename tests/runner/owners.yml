@@ -7,7 +7,7 @@
 # A group also owns its tests. An example of the conformance suite owns its services and their roles, and a molecule
 # scenario its roles. A drill owns what its short form owns. The core groups test the files that every run uses.
 conformance/web: [cluster_node/base/*, preparation, packages]
-conformance/database: [drill, cluster_cli/operations/drills/*, mariadb]
+conformance/database: [drill, cluster_cli/operations/drills/*, cluster_cli/control/drill_client.py, mariadb]
 conformance/mysql: [mysql]
 conformance/replication: [mariadb]
 molecule/keepalived: [virtual_ips]
@@ -36,12 +36,12 @@ e2e/database_changes: [database, cluster_cli/operations/rolling/*]
 e2e/databases: [database, galera, group_replication, replication, doorbell, haproxy]
 e2e/databases_mysql: [database, replication, mysql]
 e2e/delayed: [replication]
-e2e/disk_drills: &drills [drill, cluster_cli/operations/drills/*]
+e2e/disk_drills: &drills [cluster_*/*drill*, cluster_cli/control/faults.py]
 e2e/drains: [keepalived, virtual_ips]
-e2e/drills: [drill, cluster_cli/operations/drills/*, cluster_cli/operations/bench/*]
+e2e/drills: [cluster_*/*drill*, cluster_cli/control/faults.py, cluster_cli/operations/bench/*]
 e2e/drills_mysql: *drills
 e2e/drills_replication: *drills
-e2e/drills_shipping: *drills
+e2e/drills_shipping: [cluster_*/*drill*, cluster_cli/control/logs/*]
 e2e/existing_databases: &existing [cluster_cli/operations/existing/*, undo]
 e2e/existing_servers: *existing
 e2e/existing_services: *existing

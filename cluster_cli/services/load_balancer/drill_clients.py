@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from cluster_cli.contract.drills import DrillClient, web_client
-from cluster_cli.contract.frontends import port_field
+from cluster_cli.contract.frontends import is_tls_only, scheme
 from cluster_cli.services.load_balancer.frontend_variables import rate_limit
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.fields import SECOND
@@ -14,27 +14,26 @@ from cluster_cli.topology.model import Topology
 
 INTERVAL, MAX_INTERVAL = 0.05, 0.25  # seconds between two requests; longer pauses would look like outages
 RATE_LIMIT_SHARE = 0.8  # the fraction of a frontend's rate limit that its test clients may use
-SCHEMES = {"http": ("http", "https"), "tcp": ("tcp", "tls")}  # for each mode: without and with TLS
 
 
 def clients(topology: Topology, name: str) -> Iterator[DrillClient]:
     """Yield a test client for each address of each frontend.
 
-    Database and cache frontends are skipped. They have their own test clients, which log in. A web client would
+    Frontends that need a login are skipped, because their services have their own clients. A web client would
     even do harm there: it connects without logging in, and after such connections a database server blocks the
     load balancer's address.
     """
     balancer, address_of = topology.load_balancers[name], address_texts(topology, "service")
     addresses = [str(vip.address) for vip in balancer.virtual_ips] or [address_of[node] for node in balancer.nodes]
     for key, frontend in balancer.frontends.items():
-        if port_field(name, key, frontend)[0] in ("databases", "caches"):
+        if is_tls_only(frontend):
             continue
-        scheme, interval = SCHEMES[frontend.mode][bool(frontend.tls)], allowed_interval(balancer, frontend)
+        interval = allowed_interval(balancer, frontend)
         backend = balancer.backends.get(frontend.backend or "")  # the clients request only `/`
         servers = tuple(backend.node_ports) if backend and interval else ()
         for address in [str(frontend.address)] if frontend.address else addresses:
             settings = {"host": requested_host(frontend, address), "every": interval or INTERVAL}
-            client = web_client(f"{name}/{key}", scheme, address, frontend.bind, **settings)
+            client = web_client(f"{name}/{key}", scheme(frontend), address, frontend.bind, **settings)
             yield replace(client, balancer=name, servers=servers)
 
 

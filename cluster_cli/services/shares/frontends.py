@@ -41,6 +41,7 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
             backend=NAME,
             config=f"tcp-request connection reject unless {{ src {networks} }}",
             servers=nfs_backend(share),
+            tls_only=False,
         )
 
 
