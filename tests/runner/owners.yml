@@ -15,11 +15,11 @@ molecule/glusterfs: [nfs_ganesha, share_mounts]
 molecule/prometheus: [blackbox_exporter]
 molecule/group_replication: [mysql, doorbell]
 molecule/replication: [mariadb, doorbell]
-e2e/adopt: [cluster_cli/operations/adopt/*]
-e2e/adopt_requests: [cluster_cli/operations/adopt/*, load_balancer, haproxy, nginx]
+e2e/adopt: [cluster_cli/operations/adopt/*, cluster_node/sent/adopt/*]
+e2e/adopt_requests: [cluster_cli/operations/adopt/*, cluster_node/sent/adopt/*, load_balancer, haproxy, nginx]
 e2e/alerts: [monitoring, prometheus, alertmanager, node_exporter]
 e2e/ansible_versions: [cluster_cli/collections/*/plugin_utils/*, PLUGINS/strategy/*, PLUGINS/callback/*]
-e2e/backup: &backup [backup, backup_source, backup_files, cluster_cli/operations/backups/*]
+e2e/backup: &backup [backup, backup_source, backup_files, cluster_cli/operations/backups/*, cluster_node/sent/copies.py]
 e2e/backup_mysql: *backup
 e2e/backup_mysql_replication: *backup
 e2e/backup_replication: *backup
@@ -29,7 +29,7 @@ e2e/caches: [caches, redis, memcached]
 e2e/canary: [cluster_cli/security/*, cluster_cli/runs/runner.py, cluster_cli/runs/history/*, cluster_cli/runs/report/*]
 e2e/changes:
   [service_config, undo, upgrade, cluster_cli/operations/rolling/*, cluster_cli/operations/upgrade/*,
-   cluster_cli/operations/down.py, cluster_cli/runs/*, cluster_cli/nodes/*, cluster_cli/providers/*]
+   cluster_cli/operations/down.py, cluster_cli/runs/*, cluster_cli/nodes/*, sent, cluster_cli/providers/*]
 e2e/configurations: [load_balancer, haproxy, nginx]
 e2e/coordination: [coordination, etcd, zookeeper]
 e2e/database_changes: [database, cluster_cli/operations/rolling/*]
@@ -42,11 +42,12 @@ e2e/drills: [cluster_*/*drill*, cluster_cli/control/faults.py, cluster_cli/opera
 e2e/drills_mysql: *drills
 e2e/drills_replication: *drills
 e2e/drills_shipping: [cluster_*/*drill*, cluster_cli/control/logs/*]
-e2e/existing_databases: &existing [cluster_cli/operations/existing/*, undo]
+e2e/existing_databases: &existing [cluster_cli/operations/existing/*, cluster_node/sent/existing/*, undo]
 e2e/existing_servers: *existing
 e2e/existing_services: *existing
 e2e/first: [keepalived, virtual_ips, haproxy, cluster_cli/operations/plan*, cluster_cli/operations/up.py, cluster_cli/runs/*]
-e2e/first_release: &takeover [managed_files, service_config, cluster_cli/runs/node_state/*, cluster_cli/security/*]
+e2e/first_release: &takeover
+  [managed_files, service_config, cluster_cli/runs/node_state/*, cluster_node/sent/state.py, cluster_cli/security/*]
 e2e/full_template: [cluster_cli/templates/topologies/full.yml]
 e2e/killed_drills: *drills
 e2e/listed_machines: [cluster_cli/operations/machine_lists/*]
