@@ -29,7 +29,7 @@ verifier:
     import-mode: prepend # the tests import modules from the directory of conftest.py
 
 scenario:
-  # The sequence does not begin with `destroy`, because scripts/molecule removes the nodes of an aborted run.
+  # The sequence does not begin with `destroy`, because scripts/test removes the nodes of an aborted run.
   test_sequence: [create, prepare, converge, idempotence, side_effect, verify, destroy]
   create_sequence: [create, prepare]
   converge_sequence: [create, prepare, converge]

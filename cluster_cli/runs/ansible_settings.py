@@ -2,7 +2,6 @@
 
 Mitogen reuses one Python process per node instead of starting a process per task. Tasks behave the same with it.
 
-scripts/molecule imports this module outside the virtual environment, so it must not import the topology.
 """
 
 import os

@@ -5,7 +5,7 @@
 # The role's name is taken from the scenario's name. A dash and a variant can follow it, as in replication-mysql.
 - name: Apply the role of the scenario
   hosts: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_NAME', default='base') | split('-') | first }}"
-  # `make drill-roles` uses Ansible's default strategy. All other test runs use the one that scripts/molecule sets.
+  # `make drill-roles` uses Ansible's default strategy. All other test runs use the one that scripts/test sets.
   strategy: >-
     {{ 'linear' if lookup('ansible.builtin.env', 'CLUSTER_DRILL') == '1'
        else lookup('ansible.builtin.env', 'ANSIBLE_STRATEGY', default='linear') }}

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 
+from cluster_cli.platforms import PLATFORMS
 from cluster_cli.services import SERVICES
 from tests.conformance.examples import examples
 from tests.paths import ROOT
@@ -24,8 +25,8 @@ do not show a missing fsync.
 The conformance suite sets up each service and repeats the run. Where that applies, it also kills a node under a
 client, replaces a node, restores a backup, and removes the service.
 
-| Service | Roles | Example | Last pass |
-|---|---|---|---|
+| Service | Roles | System | Example | Last pass |
+|---|---|---|---|---|
 """
 OTHERS = """
 ## Other groups of tests
@@ -51,7 +52,10 @@ def service_rows(record: Mapping[str, Pass]) -> Iterator[str]:
         for example in (example for example in found if service in example.services):
             roles = ", ".join(role for role in service.roles if role in example.roles)
             link = f"[{example.name}](../../{example.path.relative_to(ROOT)})"
-            yield f"| `{service.name}` | {roles} | {link} | {cell(record.get(f'conformance/{example.name}'))} |\n"
+            releases = sorted({example.topology.release_of(node) for node in example.topology.nodes})
+            systems = ", ".join(PLATFORMS[release].title for release in releases)
+            last_pass = cell(record.get(f"conformance/{example.name}"))
+            yield f"| `{service.name}` | {roles} | {systems} | {link} | {last_pass} |\n"
 
 
 def other_rows(record: Mapping[str, Pass]) -> Iterator[str]:

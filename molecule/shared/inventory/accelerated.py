@@ -9,7 +9,7 @@ from ansible_collections.cluster.core.plugins.inventory.topology import Inventor
 DOCUMENTATION = r"""
 name: accelerated
 short_description: Read the topology.yml of a scenario
-description: When Mitogen is used, scripts/molecule enables this plugin instead of cluster.core.topology.
+description: When Mitogen is used, scripts/test enables this plugin instead of cluster.core.topology.
 options: {}
 author: the cluster maintainers
 """
