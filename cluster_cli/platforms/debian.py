@@ -49,6 +49,7 @@ PACKAGES = {
     "ntp": ("chrony",),
     "prometheus": ("prometheus",),
     "redis": ("{}-sentinel", "{}-server", "{}-tools"),  # for the engines redis and valkey
+    "redis/exporter": ("prometheus-redis-exporter",),
     "redis/server": ("{}-server",),
     "replication/mariadb": (*MARIADB, PYMYSQL, SOCAT, TIME_ZONES),
     "replication/mysql": (*MYSQL, TIME_ZONES),

@@ -20,6 +20,7 @@ from typing import Any
 import pymysql
 
 from cluster_node.base.mysql import open_connection
+from cluster_node.base.watchdog import Watchdog
 
 SOCKET, DATA_DIR = "/run/mysqld/mysqld.sock", "/var/lib/mysql"
 INTERVAL = 1.0  # seconds between two checks
@@ -33,8 +34,9 @@ Progress = tuple[str, int]  # the last commit, and the number of writes waiting 
 def main() -> None:
     """Check the server in an endless loop."""
     mode, marker_path = sys.argv[1:]
-    server, stall = Server(*MODES[mode]), StallDetector()
+    server, stall, watchdog = Server(*MODES[mode]), StallDetector(), Watchdog()
     while True:
+        watchdog.notify()
         if message := check(server, marker_path, stall, time.monotonic()):
             print(message, flush=True)
         time.sleep(INTERVAL)

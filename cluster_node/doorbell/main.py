@@ -4,14 +4,18 @@
 server's data lags by at most MAX_LAG_SECONDS. In all other cases, the status is 503. In a database with two sites,
 status 200 also requires that cluster-sites.service currently permits this node to serve (see base/site_permit.py).
 
-Usage: doorbell ENGINE/MODE ADDRESS PORT MAX_LAG_SECONDS
+Usage: doorbell ENGINE/MODE MAX_LAG_SECONDS
+
+systemd opens the port, and passes its socket (sd_listen_fds(3)).
 """
 
+import socket
 import sys
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from cluster_node.base.site_permit import is_permitted
+from cluster_node.base.watchdog import Watchdog
 from cluster_node.doorbell.galera import Galera
 from cluster_node.doorbell.group_replication import GroupReplication
 from cluster_node.doorbell.mode import Mode, State
@@ -24,16 +28,30 @@ MODES: dict[str, type[Mode]] = {
     "mariadb/replication": Replication,
     "mysql/replication": MySQLReplication,
 }
+INHERITED_SOCKET = 3
 MIN_FREE_DISK_BYTES = 64 * 2**20  # the server needs this much free space to shut down cleanly
 
 
 def main() -> None:
     """Serve requests until the process is stopped."""
-    mode, address, port, max_lag = sys.argv[1:]
-    ThreadingHTTPServer.daemon_threads = True
+    mode, max_lag = sys.argv[1:]
     Handler.mode, Handler.max_lag = MODES[mode](), float(max_lag)
     Handler.database = Server(Handler.mode)
-    ThreadingHTTPServer((address, int(port)), Handler).serve_forever()
+    Listener(socket.socket(fileno=INHERITED_SOCKET), Handler.database).serve_forever()
+
+
+class Listener(ThreadingHTTPServer):
+    """Accepts requests on a socket that is already open."""
+
+    def __init__(self, sock: socket.socket, database: Server) -> None:
+        super().__init__(sock.getsockname(), Handler, bind_and_activate=False)
+        self.socket.close()
+        self.socket, self.database, self.watchdog = sock, database, Watchdog()
+
+    def service_actions(self) -> None:
+        """Notify the watchdog, unless a query hangs. This runs after each connection, and twice a second."""
+        if not self.database.is_stuck():
+            self.watchdog.notify()
 
 
 def passes_check(mode: Mode, path: str, state: State, max_lag: float) -> bool:

@@ -16,6 +16,7 @@ DATA_DIR = "/var/lib/mysql"
 # SWITCHOVER_SECONDS is ignored, because a killed switchover can leave the file behind.
 SWITCHOVER_FILE, SWITCHOVER_SECONDS = "/run/cluster-leaving", 10
 QUERY_TIMEOUT = 0.8  # time limit for a query; load balancers wait slightly longer for the health check
+STUCK_SECONDS = 10
 
 
 class Server:
@@ -24,14 +25,19 @@ class Server:
     def __init__(self, mode: Mode) -> None:
         self.mode, self.lock = mode, threading.Lock()
         self.connection: Any = None
+        self.started_at = 0.0
+
+    def is_stuck(self) -> bool:
+        """Return whether the running query should have ended long ago. A server that hangs does not cause this."""
+        return self.lock.locked() and time.monotonic() - self.started_at > STUCK_SECONDS
 
     def state(self) -> State:
         """Return the server's state and the free disk space, or {} if the server does not respond."""
         with self.lock:
-            was_connected, started = self.connection is not None, time.monotonic()
+            was_connected, self.started_at = self.connection is not None, time.monotonic()
             state = self.query_state()
             # If the server was restarted since the last check, the old connection fails at once, so try a new one.
-            if not state and was_connected and time.monotonic() - started < QUERY_TIMEOUT:
+            if not state and was_connected and time.monotonic() - self.started_at < QUERY_TIMEOUT:
                 return self.query_state()
             return state
 

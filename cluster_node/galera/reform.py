@@ -24,6 +24,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from cluster_node.base.watchdog import Watchdog
+
 PORT = 4567  # Galera listens on this port with TCP, and this program with UDP
 SOCKET = "/run/mysqld/mysqld.sock"
 DATA_DIR, PROC = Path("/var/lib/mysql"), Path("/proc")
@@ -47,7 +49,9 @@ def main() -> None:
     config = "\n".join(Path(name).read_text(encoding="utf-8", errors="replace") for name in sys.argv[1:])
     members = read_option(config, "wsrep_cluster_address").removeprefix("gcomm://").split(",")
     peers, pause = Peers(read_option(config, "wsrep_node_address"), members), ServerPauser()
+    watchdog = Watchdog()
     while not accepts_clients():
+        watchdog.notify()
         pid, own_state = waiting_server()
         if own_state:
             peers.send(own_state)

@@ -1,21 +1,20 @@
 """Write metrics about this node's bricks to a file that node_exporter reads.
 
-Usage: share-copies SECONDS FILE
+Usage: share-copies FILE
 """
 
 import sys
 from collections.abc import Mapping
 from typing import Any
 
-from cluster_node.base.reporter import report_periodically
+from cluster_node.base.files import write_atomically
 from cluster_node.glusterfs.copies import brick_states
 from cluster_node.glusterfs.settings import read_settings
 
 
 def main() -> None:
-    """Write the metrics periodically."""
-    seconds, path = int(sys.argv[1]), sys.argv[2]
-    report_periodically(path, seconds, lambda: format_metrics(brick_states(read_settings())))
+    """Write the metrics once."""
+    write_atomically(sys.argv[1], format_metrics(brick_states(read_settings())), durable=False)
 
 
 def format_metrics(states: Mapping[str, Mapping[str, Any]]) -> str:

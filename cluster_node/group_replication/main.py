@@ -17,6 +17,7 @@ from collections.abc import Sequence
 
 import pymysql
 
+from cluster_node.base.watchdog import Watchdog
 from cluster_node.group_replication.connection import connect, list_members
 from cluster_node.group_replication.login_check import LoginCheck
 from cluster_node.group_replication.membership import Account, allow_clients, explain_missing_group, join, leave
@@ -36,7 +37,9 @@ def main() -> None:
     """Check the server in an endless loop, and print each message that differs from the previous message."""
     ca_file, *addresses = sys.argv[1:]
     last_message, pause, commits, login = "", CHECK_INTERVAL, StuckCommits(), LoginCheck()
+    watchdog = Watchdog()
     while True:
+        watchdog.notify()
         try:
             message = check(addresses, ca_file, commits)
             pause = CHECK_INTERVAL

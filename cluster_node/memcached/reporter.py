@@ -1,12 +1,12 @@
 """Write Memcached's metrics to a file that node_exporter reads.
 
-Usage: memcached-reporter SECONDS FILE
+Usage: memcached-reporter FILE
 """
 
 import sys
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.reporter import report_periodically
+from cluster_node.base.files import write_atomically
 from cluster_node.memcached.client import session
 from cluster_node.memcached.settings import Settings, read_settings
 
@@ -21,14 +21,9 @@ METRICS = {  # maps each metric to its statistic (protocol.txt, "General-purpose
 
 
 def main() -> None:
-    """Write the metrics periodically."""
-    report_periodically(sys.argv[2], int(sys.argv[1]), collect_metrics)
-
-
-def collect_metrics() -> str:
-    """Return the current metrics. The settings are read each time, because accounts change without a restart."""
+    """Write the metrics once."""
     settings = read_settings()
-    return format_metrics(settings.cache, read_statistics(settings))
+    write_atomically(sys.argv[1], format_metrics(settings.cache, read_statistics(settings)), durable=False)
 
 
 def read_statistics(settings: Settings) -> dict[str, str]:

@@ -9,14 +9,21 @@ from cluster_node.redis.connection import Connection
 from cluster_node.redis.settings import Settings
 
 
-def check_forever(settings: Settings, check: Callable[[Connection], None], period: float) -> None:
-    """Call `check` with a connection to the server every `period` seconds. Reconnect after errors."""
+def check_forever(
+    settings: Settings, check: Callable[[Connection], None], period: float, notify: Callable[[], None]
+) -> None:
+    """Call `check` with a connection to the server every `period` seconds. Reconnect after errors.
+
+    `notify` is called in each round, also while the server is down.
+    """
     while True:
+        notify()
         with (
             suppress(OSError, RefusedError),
             Connection(settings.login, settings.address, settings.port) as server,
         ):
             while True:
                 check(server)
+                notify()
                 time.sleep(period)
         time.sleep(period)

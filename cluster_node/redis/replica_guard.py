@@ -16,6 +16,7 @@ from functools import partial
 from threading import Thread
 
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.watchdog import Watchdog
 from cluster_node.redis.connection import AnswerError, Connection, UnreachableError
 from cluster_node.redis.guard_loop import check_forever
 from cluster_node.redis.kept_data import Keeper
@@ -111,8 +112,15 @@ def run(settings: Settings) -> None:
 
     If a check fails unexpectedly, the program exits, and systemd restarts it.
     """
-    checks = (partial(check, settings, pinger=Pinger(settings)), Priority(settings).check, Keeper(settings).check)
-    threads = [Thread(target=check_forever, args=(settings, each, PERIOD), daemon=True) for each in checks]
+    watchdog = Watchdog(loops=2)
+    checks = (
+        (partial(check, settings, pinger=Pinger(settings)), watchdog.notify),
+        (Priority(settings).check, watchdog.notify),
+        (Keeper(settings).check, lambda: None),  # not watched, because deleting large files can take long
+    )
+    threads = [
+        Thread(target=check_forever, args=(settings, each, PERIOD, notify), daemon=True) for each, notify in checks
+    ]
     for thread in threads:
         thread.start()
     while all(thread.is_alive() for thread in threads):

@@ -1,5 +1,7 @@
 """Save a snapshot of a running server."""
 
+from collections.abc import Callable
+
 from cluster_node.base.advancing import wait_while_advancing
 from cluster_node.base.errors import RefusedError
 from cluster_node.redis.connection import AnswerError, Client
@@ -10,8 +12,8 @@ STALL_SECONDS, PERIOD = 3600.0, 0.2
 BUSY_ERRORS = ("already in progress", "can't BGSAVE right now")
 
 
-def save_snapshot(server: Client) -> None:
-    """Save a new snapshot. Raises RefusedError if saving fails."""
+def save_snapshot(server: Client, on_answer: Callable[[], None] = lambda: None) -> None:
+    """Save a new snapshot, and call `on_answer` while waiting. Raises RefusedError if saving fails."""
 
     def start() -> bool:
         try:
@@ -23,6 +25,7 @@ def save_snapshot(server: Client) -> None:
         return True
 
     def saved_keys() -> str | None:
+        on_answer()
         return server.info("persistence").get("current_save_keys_processed")
 
     failure = f"the server's snapshot has made no progress for {STALL_SECONDS:g} s"

@@ -1,4 +1,4 @@
-"""Report the state of this node for `cluster status`, health checks and metrics."""
+"""Report the state of this node for `cluster status` and health checks."""
 
 from typing import Any
 
@@ -11,14 +11,6 @@ from cluster_node.redis.servers import query_server, read_state
 from cluster_node.redis.settings import Settings
 from cluster_node.redis.state_files import NEVER_PROMOTE
 from cluster_node.redis.synchronization import own_progress
-
-COUNTERS = {  # maps each metric to its field in INFO
-    "clients": "connected_clients",
-    "commands_total": "total_commands_processed",
-    "hits_total": "keyspace_hits",
-    "misses_total": "keyspace_misses",
-    "evicted_keys_total": "evicted_keys",
-}
 
 
 def node_state(settings: Settings) -> dict[str, Any]:
@@ -58,7 +50,6 @@ def server_status(settings: Settings) -> dict[str, Any]:
         "kept_data": [str(path) for path in kept_folders(settings)],
         "used_bytes": int(info["used_memory"]),
         "limit_bytes": int(info["maxmemory"]),
-        "counters": {name: int(info[field]) for name, field in COUNTERS.items()},
     }
 
 

@@ -17,6 +17,7 @@ from cluster_node.base.copy_server import RequestHandler, serve
 from cluster_node.base.mysql import Server
 from cluster_node.base.site_permit import remove_permit, seconds_since_boot
 from cluster_node.base.site_primary import CHECK_REQUEST_FILE, SERVICE_SETTINGS
+from cluster_node.base.watchdog import Watchdog
 from cluster_node.sites import store
 from cluster_node.sites.base_controller import BaseController
 from cluster_node.sites.controller import Controller
@@ -48,13 +49,14 @@ class CheckLoop:
         self.latest: tuple[float, NodeState | None] = seconds_since_boot(), None
         self.changed, self.changed_at = threading.Condition(), seconds_since_boot()
 
-    def run(self) -> None:
+    def run(self, watchdog: Watchdog) -> None:
         """Repeatedly check the server or brick, and write the report. A witness only stores the record."""
         threading.Thread(target=self.watch_record, daemon=True).start()
         peers = Peers(self.pair, self.pause)
         peers.start()
         controller, problem = create_controller(self.pair, peers), ""
         while True:
+            watchdog.notify()
             record, started_at = store.read_record(self.pair.name), seconds_since_boot()
             state = controller.check(record) if controller else None
             self.latest = started_at, state
@@ -147,8 +149,9 @@ def run() -> None:
     pairs = read_all_pairs().values()
     StateRequest.loops.update({pair.name: CheckLoop(pair) for pair in pairs})
     StateRequest.senders.update({f"/{pair.name}/files": Sender(pair) for pair in pairs if has_brick(pair)})
+    watchdog = Watchdog(loops=len(pairs))
     for loop in StateRequest.loops.values():
-        threading.Thread(target=loop.run, daemon=True).start()
+        threading.Thread(target=loop.run, args=(watchdog,), daemon=True).start()
     serve(SERVICE_SETTINGS, StateRequest)
 
 

@@ -9,6 +9,7 @@ import sys
 import time
 from pathlib import Path
 
+from cluster_node.base.watchdog import Watchdog
 from cluster_node.virtual_ips.network import Network
 from cluster_node.virtual_ips.priority import Priority
 from cluster_node.virtual_ips.probes import Prober, parse_target
@@ -25,7 +26,9 @@ def main() -> None:
     priority = Priority(
         round(int(settings["patience"]) / interval), lambda: has_no_server(settings["servers_url"])
     )
+    watchdog = Watchdog()
     while True:
+        watchdog.notify()
         previous_problem = priority.problem
         prober.collect()
         priority.next_round(network.next_round(), service.next_round())

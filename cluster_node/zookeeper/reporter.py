@@ -1,7 +1,6 @@
-"""Write this member's metrics to a file that node_exporter reads. Usage: zookeeper-reporter SECONDS FILE."""
+"""Write this member's metrics to a file that node_exporter reads. Usage: zookeeper-reporter FILE."""
 
 import sys
-import time
 from collections.abc import Mapping
 
 from cluster_node.base.files import write_atomically
@@ -19,18 +18,14 @@ KEY_BYTES = 400  # memory that a key needs besides its name and value
 
 
 def main() -> None:
-    """Write the metrics periodically."""
-    seconds, path = int(sys.argv[1]), sys.argv[2]
+    """Write the metrics once."""
     settings = settings_of_node()
-    while True:
-        try:
-            stats = read_statistics(settings, settings["node"])
-        except ZooKeeperError:
-            stats = {}
-        write_atomically(
-            path, format_metrics(settings["service"], settings["memory_megabytes"], stats), durable=False
-        )
-        time.sleep(seconds)
+    try:
+        stats = read_statistics(settings, settings["node"])
+    except ZooKeeperError:
+        stats = {}
+    text = format_metrics(settings["service"], settings["memory_megabytes"], stats)
+    write_atomically(sys.argv[1], text, durable=False)
 
 
 def format_metrics(service: str, memory_megabytes: int, stats: Mapping[str, str]) -> str:

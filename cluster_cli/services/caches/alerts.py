@@ -2,8 +2,9 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.alerts import NON_URGENT_FACTOR, Alert, urgent_seconds
+from cluster_cli.contract.alerts import NON_URGENT_FACTOR, Alert, RecordingRule, urgent_seconds
 from cluster_cli.services.caches.memcached import memcached_caches
+from cluster_cli.services.caches.metrics import recording_rules
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
@@ -11,9 +12,11 @@ from cluster_cli.topology.monitoring import Monitoring
 FULL_PERCENT = 90
 
 
-def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
+def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert | RecordingRule]:
     """Yield the alerts about servers, failover and memory."""
     for_seconds, caches = urgent_seconds(monitoring), redis_caches(topology)
+    if caches:
+        yield from recording_rules()
     metrics = {"cluster_cache_up": caches, "cluster_memcached_up": memcached_caches(topology)}
     if down_expr := " or ".join(f"{metric} == 0" for metric, used in metrics.items() if used):
         yield Alert(

@@ -11,6 +11,7 @@ from cluster_cli.services.caches.drills import drills
 from cluster_cli.services.caches.frontends import frontends
 from cluster_cli.services.caches.listeners import redis_listeners
 from cluster_cli.services.caches.members import members
+from cluster_cli.services.caches.metrics import targets
 from cluster_cli.services.caches.picture import picture
 from cluster_cli.services.caches.precheck import PRECHECK
 from cluster_cli.services.caches.rules import RULES, software
@@ -18,12 +19,12 @@ from cluster_cli.services.caches.secrets import SECRETS
 from cluster_cli.services.caches.sites import check_sites_can_work_alone
 from cluster_cli.services.caches.snapshots import STATE_FOLDER, check_cache_backups, snapshots
 from cluster_cli.services.caches.status import STATUS
-from cluster_cli.services.caches.variables import METRICS_FILE, caches_by_node, redis_caches, redis_vars
+from cluster_cli.services.caches.variables import METRICS_UNIT, caches_by_node, redis_caches, redis_vars
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import client_names
 
-SERVER_UNIT, SENTINEL_UNIT, METRICS_UNIT = "cluster-cache", "cluster-sentinel", "cluster-cache-metrics"
+SERVER_UNIT, SENTINEL_UNIT = "cluster-cache", "cluster-sentinel"
 REPLICA_GUARD_UNIT, SITE_GUARD_UNIT = "cluster-cache-replica", "cluster-cache-site"
 PACKAGED_UNITS = ("redis-server", "redis-sentinel", "valkey-server", "valkey-sentinel")
 DATA_ADVICE = {
@@ -53,8 +54,8 @@ def redis_on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             METRICS_UNIT: variables["redis_metrics_seconds"],
         }
         units = tuple(unit for unit, enabled in enabled_by_unit.items() if enabled)
-        files = (METRICS_FILE,) if enabled_by_unit[METRICS_UNIT] else ()
-        yield Role("redis", variables, (f"redis:{engine}",), units, files, disables=PACKAGED_UNITS)
+        exporter = ("redis/exporter",) if METRICS_UNIT in units else ()
+        yield Role("redis", variables, (f"redis:{engine}", *exporter), units, disables=PACKAGED_UNITS)
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
@@ -110,6 +111,7 @@ CACHES = Service(
     secrets=(*SECRETS, memcached.SECRET),
     client_settings=client_settings,
     members=members,
+    metrics=targets,
     alerts=alerts,
     dashboards="cluster_cli.services.caches.dashboards",
     status=(STATUS,),

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from cluster_cli.contract.certificate_files import CA_FILE, folder
+from cluster_cli.contract.certificate_files import CA_FILE, MONITORING, folder
 from cluster_cli.services.caches.commands import acl_name
 from cluster_cli.services.caches.sites import nodes_by_site
 from cluster_cli.topology.addresses import address_texts
@@ -12,7 +12,8 @@ from cluster_cli.topology.caches import CHECK_ACCOUNT, CLUSTER_ACCOUNT, REPLICAT
 from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.model import Topology
 
-METRICS_FILE = "/run/cluster-cache-metrics/redis.prom"
+METRICS_UNIT = "cluster-cache-metrics"
+METRICS_PORT = 9122  # not the exporter's standard port, 9121, which an exporter of the user may have
 
 
 def redis_caches(topology: Topology) -> dict[str, Cache]:
@@ -65,6 +66,16 @@ def redis_vars(topology: Topology, node: str) -> dict[str, Any]:
         "redis_certificate": folder(cache.engine),
         "redis_authority": CA_FILE,
         "redis_metrics_seconds": metrics_seconds,
+        **(exporter_vars(topology, node) if metrics_seconds else {}),
+    }
+
+
+def exporter_vars(topology: Topology, node: str) -> dict[str, Any]:
+    """Return the variables for a node's exporter."""
+    return {
+        "redis_metrics_address": address_texts(topology, "management")[node],
+        "redis_metrics_port": METRICS_PORT,
+        "redis_metrics_certificate": folder(MONITORING),
     }
 
 

@@ -246,15 +246,14 @@ def scrape_jobs(cluster: Cluster) -> list[Vars]:
     """Return the scrape jobs for the targets that services declare, and for Prometheus and Alertmanager."""
     topology = cluster.topology
     monitoring_nodes = topology.monitoring.nodes if topology.monitoring else ()
-    nodes_by_job: dict[tuple[str, int], list[str]] = {}
-    for service in cluster.services:
-        for target in service.metrics(topology):
-            nodes_by_job.setdefault((target.job, target.port), []).append(target.node)
-    nodes_by_job |= {
-        ("prometheus", PROMETHEUS_PORT): [*monitoring_nodes],
-        ("alertmanager", ALERTMANAGER_PORT): [*monitoring_nodes],
-    }
-    return [
-        {"name": job, "targets": scrape_targets(topology, nodes, port)}
-        for (job, port), nodes in nodes_by_job.items()
+    jobs: dict[str, Vars] = {}
+    for target in (target for service in cluster.services for target in service.metrics(topology)):
+        (row,) = scrape_targets(topology, [target.node], target.port)
+        row |= {"labels": row["labels"] | target.labels} | ({"params": target.params} if target.params else {})
+        job = {"name": target.job, **({"path": target.path} if target.path else {}), "targets": []}
+        jobs.setdefault(target.job, job)["targets"].append(row)
+    ports = {"prometheus": PROMETHEUS_PORT, "alertmanager": ALERTMANAGER_PORT}
+    own = [
+        {"name": job, "targets": scrape_targets(topology, monitoring_nodes, port)} for job, port in ports.items()
     ]
+    return [*jobs.values(), *own]

@@ -13,6 +13,8 @@
     __doorbell_files:
       - path: "{{ __doorbell_unit }}"
         content: "{{ lookup('cluster.core.template', 'doorbell.service.j2') }}"
+      - path: "{{ __doorbell_socket }}"
+        content: "{{ lookup('cluster.core.template', 'doorbell.socket.j2') }}"
       - path: "{{ __doorbell_obsolete_program }}"
         state: absent
 

@@ -2,8 +2,10 @@
 - name: Run the health check
   cluster.core.service_config:
     service: "{{ __doorbell_service }}"
-    restart_config: ["{{ __doorbell_unit }}", "{{ __doorbell_program }}"]
-    healthy: timeout 1 bash -c '</dev/tcp/{{ doorbell_address }}/{{ doorbell_port }}'
+    restart_config: ["{{ __doorbell_unit }}", "{{ __doorbell_socket }}", "{{ __doorbell_program }}"]
+    healthy: >- # any response will do, but an open port will not, because systemd holds it
+      timeout 5 bash -c 'exec 3<>/dev/tcp/{{ doorbell_address }}/{{ doorbell_port }};
+      printf "GET /read HTTP/1.0\r\n\r\n" >&3; grep -q ^HTTP <&3'
     timeout: 60
 
 - name: Run the program that stops a server whose disk is full

@@ -56,6 +56,8 @@
         validate: bash -n %s
       - path: /etc/systemd/system/cluster-galera-reform.service
         content: "{{ lookup('cluster.core.template', 'reform.service.j2') }}"
+      - path: /etc/systemd/system/cluster-galera-reform.service.d/50-watchdog.conf
+        content: "{{ lookup('cluster.core.template', 'reform-watchdog.conf.j2') }}"
       - path: /etc/systemd/system/cluster-galera-catch-up.service
         content: "{{ lookup('cluster.core.template', 'catch-up.service.j2') }}"
       - path: /etc/systemd/system/cluster-galera-numbering.service

@@ -10,11 +10,10 @@
         content: "{{ lookup('cluster.core.template', 'glusterd.vol.j2') }}"
       - path: "{{ __glusterfs_drop_in }}"
         content: "{{ lookup('cluster.core.template', 'glusterd.conf.j2') }}"
-      - path: "{{ __glusterfs_reporter_unit }}"
-        content: "{{ lookup('cluster.core.template', 'cluster-share-copies.service.j2') }}"
       - path: "{{ __glusterfs_filter }}"
         content: "{{ lookup('cluster.core.template', 'filter.sh.j2') }}"
         mode: '0755'
     __glusterfs_programs: >-
       {{ lookup('cluster.core.program', 'glusterfs.main', path=__glusterfs_program)
-         + lookup('cluster.core.program', 'glusterfs.reporter', path=__glusterfs_reporter_program) }}
+         + lookup('cluster.core.program', 'glusterfs.reporter', path=__glusterfs_reporter_program)
+         + __glusterfs_reporter_units }}

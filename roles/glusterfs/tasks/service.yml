@@ -12,7 +12,7 @@
 - name: Report metrics
   cluster.core.service_config:
     service: "{{ __glusterfs_reporter }}"
-    restart_config: ["{{ __glusterfs_reporter_unit }}", "{{ __glusterfs_reporter_program }}"]
+    restart_config: "{{ __glusterfs_reporter_units | map(attribute='path') }}"
     reload: false
     canary: true
   when: glusterfs_metrics_seconds > 0

@@ -8,7 +8,8 @@ __glusterfs_command: /usr/bin/python3 -IB {{ __glusterfs_program }}
 # Prefix for commands that create directories, which other accounts must be able to enter.
 __glusterfs_with_umask: /bin/sh -c 'umask 022 && exec "$@"' sh
 __glusterfs_reporter: cluster-share-copies
-__glusterfs_reporter_unit: /etc/systemd/system/cluster-share-copies.service
+__glusterfs_reporter_units: >-
+  {{ lookup('cluster.core.template', 'reporter.conf.j2') | cluster.core.metrics_units(__glusterfs_reporter, glusterfs_metrics_seconds) }}
 __glusterfs_reporter_program: /usr/local/lib/cluster/share-copies
 
 __glusterfs_data: /var/lib/cluster-shares

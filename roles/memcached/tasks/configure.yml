@@ -5,7 +5,8 @@
   vars:
     __memcached_programs: >-
       {{ lookup('cluster.core.program', 'memcached.main', path=__memcached_program)
-         + lookup('cluster.core.program', 'memcached.reporter', path=__memcached_reporter_program) }}
+         + lookup('cluster.core.program', 'memcached.reporter', path=__memcached_reporter_program)
+         + __memcached_reporter_units }}
     __memcached_files:
       - path: "{{ __memcached_settings }}"
         content: "{{ lookup('cluster.core.template', 'node.json.j2') }}"
@@ -18,5 +19,3 @@
         content: "{{ lookup('cluster.core.template', 'memcached.conf.j2') }}"
       - path: "{{ __memcached_restart }}"
         content: "{{ lookup('cluster.core.template', 'restart.conf.j2') }}"
-      - path: "{{ __memcached_reporter_unit }}"
-        content: "{{ lookup('cluster.core.template', 'reporter.service.j2') }}"

@@ -11,7 +11,7 @@
 - name: Report metrics
   cluster.core.service_config:
     service: "{{ __memcached_reporter }}"
-    restart_config: ["{{ __memcached_reporter_unit }}", "{{ __memcached_reporter_program }}"]
+    restart_config: "{{ __memcached_reporter_units | map(attribute='path') }}"
     reload: false
     canary: true
   when: memcached_metrics_seconds > 0

@@ -10,7 +10,8 @@ __memcached_drop_in: /etc/systemd/system/memcached.service.d/50-cluster.conf
 # The restart policy has a separate drop-in, because a change of 50-cluster.conf restarts memcached and so empties the cache.
 __memcached_restart: /etc/systemd/system/memcached.service.d/60-restart.conf
 __memcached_reporter: cluster-memcached-metrics
-__memcached_reporter_unit: /etc/systemd/system/cluster-memcached-metrics.service
+__memcached_reporter_units: >-
+  {{ lookup('cluster.core.template', 'reporter.conf.j2') | cluster.core.metrics_units(__memcached_reporter, memcached_metrics_seconds) }}
 __memcached_reporter_program: /usr/local/lib/cluster/memcached-reporter
 
 # systemd sandbox settings for memcached and its metrics reporter. Both run under the package's account, and write only to /run.

@@ -19,5 +19,8 @@ redis_secret: cache_cache.cluster
 redis_watcher_secret: cache_cache.cluster_watcher
 redis_certificate: /etc/cluster/certificates/redis
 redis_authority: /etc/cluster/certificates/ca.pem
-# Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.
+# Any value but 0 runs prometheus-redis-exporter, for clients with a certificate of `redis_authority`.
 redis_metrics_seconds: 0
+redis_metrics_address: "{{ redis_address }}"
+redis_metrics_port: 9122
+redis_metrics_certificate: /etc/cluster/certificates/monitoring

@@ -103,4 +103,13 @@ argument_specs:
         description: CA certificate that signed the certificates of all nodes.
       redis_metrics_seconds:
         type: int
-        description: Seconds between two updates of the metrics for node_exporter. 0 turns the metrics off.
+        description: Any value but 0 runs prometheus-redis-exporter. Prometheus decides how often it scrapes.
+      redis_metrics_address:
+        type: str
+        description: Address on which the exporter listens.
+      redis_metrics_port:
+        type: int
+        description: Port on which the exporter listens.
+      redis_metrics_certificate:
+        type: path
+        description: Directory with the exporter's cert.pem and key.pem. The account prometheus must be able to read them.

@@ -52,13 +52,16 @@
     reload: false
   when: redis_site | length > 0
 
-- name: Report metrics
+- name: Run the exporter
   cluster.core.service_config:
-    service: "{{ __redis_reporter }}"
+    service: "{{ __redis_exporter }}"
     restart_config:
-      - "{{ __redis_folder }}/node.json"
-      - "{{ __redis_reporter_program }}"
-      - "{{ __redis_units }}/{{ __redis_reporter }}.service"
+      - "{{ __redis_exporter_unit }}"
+      - "{{ __redis_exporter_passwords }}"
+      - "{{ redis_metrics_certificate }}"
+      - "{{ redis_authority }}"
     reload: false
     canary: true
+    healthy: timeout 1 bash -c '</dev/tcp/{{ redis_metrics_address }}/{{ redis_metrics_port }}'
+    timeout: 30
   when: redis_metrics_seconds > 0

@@ -1,7 +1,7 @@
 ---
 __redis_server: cluster-cache
 __redis_sentinel: cluster-sentinel
-__redis_reporter: cluster-cache-metrics
+__redis_exporter: cluster-cache-metrics
 __redis_replica_guard: cluster-cache-replica
 __redis_site_guard: cluster-cache-site
 __redis_units: /etc/systemd/system
@@ -10,7 +10,6 @@ __redis_folder: /etc/cluster/redis
 __redis_state: /var/lib/cluster-cache/{{ redis_cache }}
 __redis_sentinel_state: /var/lib/cluster-sentinel/{{ redis_cache }}
 __redis_program: /usr/local/lib/cluster/redis
-__redis_reporter_program: /usr/local/lib/cluster/redis-reporter
 __redis_run: /usr/bin/python3 -IB {{ __redis_program }}
 
 __redis_serves: "{{ redis_address in redis_servers | map(attribute='address') }}"
@@ -42,6 +41,11 @@ __redis_passwords: "{{ lookup('cluster.core.secret', redis_secret, valid=true) }
 # that can only replicate. Its passwords are derived from those of __redis_user, which they do not reveal.
 __redis_replica_user: cluster_replica
 __redis_replica_passwords: "{{ __redis_passwords | map('regex_replace', '^', 'replica:') | map('hash', 'sha256') }}"
+# The exporter's account can read statistics, but no keys and no settings.
+__redis_metrics_user: cluster_metrics
+__redis_metrics_passwords: "{{ __redis_passwords | map('regex_replace', '^', 'metrics:') | map('hash', 'sha256') }}"
+__redis_metrics_login: >-
+  user {{ __redis_metrics_user }} on #{{ __redis_metrics_passwords | map('hash', 'sha256') | join(' #') }} -@all +ping +info
 __redis_shows_password: "{{ 'config|get' in redis_accounts | map(attribute='commands', default=[]) | flatten }}"
 __redis_rights:
   read: "-@all +@read +@connection +@transaction -@dangerous +info +role"
@@ -75,7 +79,7 @@ __redis_files: >-
                               'secret': each['secret'] | default(false),
                               'content': lookup('cluster.core.template', each['name'] ~ '.j2')}) -%}
   {%- endfor -%}
-  {%- for name in [__redis_server, __redis_sentinel, __redis_reporter, __redis_replica_guard]
+  {%- for name in [__redis_server, __redis_sentinel, __redis_replica_guard]
                   + ([__redis_site_guard] if redis_site else []) -%}
   {%-   set _ = found.append({'path': __redis_units ~ '/' ~ name ~ '.service',
                               'content': lookup('cluster.core.template', name ~ '.service.j2')}) -%}
@@ -86,6 +90,23 @@ __redis_files: >-
   {%- endfor -%}
   {%- set _ = found.append({'path': __redis_stop_time, 'content': lookup('cluster.core.template', 'stop-time.conf.j2')}) -%}
   {{ found }}
+
+__redis_exporter_unit: "{{ __redis_units }}/{{ __redis_exporter }}.service"
+__redis_exporter_passwords: /etc/cluster/redis-exporter.json
+__redis_exporter_config:
+  - path: "{{ __redis_exporter_unit }}"
+    content: "{{ lookup('cluster.core.template', 'cluster-cache-metrics.service.j2') }}"
+  - path: "{{ __redis_units }}/prometheus-redis-exporter.service.d/50-cluster.conf"
+    content: "{{ lookup('cluster.core.template', 'exporter-not-used.conf.j2') }}"
+  - path: "{{ __redis_exporter_passwords }}"
+    content: "{{ lookup('cluster.core.template', 'exporter-passwords.json.j2') }}"
+    group: prometheus
+    mode: '0640'
+    secret: true
+# The first item removes a program of earlier versions.
+__redis_exporter_files: >-
+  {{ [{'path': '/usr/local/lib/cluster/redis-reporter/__main__.py', 'folder': '/usr/local/lib/cluster/redis-reporter', 'state': 'absent'}]
+     + (__redis_exporter_config if redis_metrics_seconds else []) }}
 
 # systemd sandbox settings for all units of this role.
 __redis_sandbox: |-

@@ -3,7 +3,8 @@
   cluster.core.managed_files:
     files: >-
       {{ __zookeeper_files + lookup('cluster.core.program', 'zookeeper.main', path=__zookeeper_program)
-         + lookup('cluster.core.program', 'zookeeper.reporter', path=__zookeeper_reporter_program) }}
+         + lookup('cluster.core.program', 'zookeeper.reporter', path=__zookeeper_reporter_program)
+         + __zookeeper_reporter_units }}
   vars:
     __zookeeper_files:
       - path: "{{ __zookeeper_folder }}/zoo.cfg"
@@ -21,5 +22,3 @@
         content: "{{ lookup('cluster.core.template', 'members.path.j2') }}"
       - path: "{{ __zookeeper_units }}/{{ __zookeeper_watch }}.service"
         content: "{{ lookup('cluster.core.template', 'members.service.j2') }}"
-      - path: "{{ __zookeeper_units }}/{{ __zookeeper_reporter }}.service"
-        content: "{{ lookup('cluster.core.template', 'reporter.service.j2') }}"

@@ -32,7 +32,7 @@
 - name: Report metrics
   cluster.core.service_config:
     service: "{{ __zookeeper_reporter }}"
-    restart_config: ["{{ __zookeeper_units }}/{{ __zookeeper_reporter }}.service", "{{ __zookeeper_reporter_program }}"]
+    restart_config: "{{ __zookeeper_reporter_units | map(attribute='path') }}"
     reload: false
     canary: true
   when: zookeeper_metrics_seconds > 0

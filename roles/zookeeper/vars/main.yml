@@ -6,6 +6,8 @@ __zookeeper_units: /etc/systemd/system
 __zookeeper_unit: cluster-zookeeper
 __zookeeper_watch: cluster-zookeeper-members
 __zookeeper_reporter: cluster-zookeeper-metrics
+__zookeeper_reporter_units: >-
+  {{ lookup('cluster.core.template', 'reporter.conf.j2') | cluster.core.metrics_units(__zookeeper_reporter, zookeeper_metrics_seconds) }}
 __zookeeper_address: "{{ (zookeeper_members | selectattr('name', 'equalto', zookeeper_node) | first)['address'] }}"
 
 # ZooKeeper has only fixed limits, so they grow with the heap. The data fills at most half of it, and can be copied at 5 MiB/s.

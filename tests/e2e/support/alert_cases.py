@@ -85,6 +85,16 @@ def single_series(
     return {name: constant(firing_value)}, {name: constant(silent_value)}, labels, summary_value
 
 
+def redis(part: str = "cache", info: str = "", **values: float) -> dict[str, str]:
+    """Return series of the exporter for a server or a Sentinel. `info` is the server's role."""
+    labels = f'job="cluster-{part}",instance="rep1",cache="sessions"'
+    role = {f'redis_instance_info{{{labels},role="{info}"}}': constant(1)} if info else {}
+    return role | {f"{name}{{{labels}}}": constant(value) for name, value in values.items()}
+
+
+CACHE = {"instance": "rep1", "cache": "sessions", "job": "node"}
+EXPORTER = 'cluster_unit_active{instance="rep1",unit="cluster-cache-metrics"}'
+HAS_MAJORITY = redis("sentinel", redis_up=1, redis_sentinel_master_ckquorum_status=1)
 FOLLOWING = 'cluster_site_following{database="main",group="west"}'
 COPYING = 'cluster_share_site_following{share="uploads",group="west"}'
 SHARE_WRITES = 'cluster_share_site_writable{{share="uploads",group="{}"}}'
@@ -360,35 +370,30 @@ CASES: tuple[Case, ...] = (
         {"instance": "lb1"},
         "90",
     ),
+    Case("CacheNoPrimary", redis(info="slave"), redis(info="master"), {"cache": "sessions"}),
     Case(
         "CacheNoPrimary",
-        {'cluster_cache_primary{instance="rep1",cache="sessions"}': constant(0)},
-        {'cluster_cache_primary{instance="rep1",cache="sessions"}': constant(1)},
+        redis(info="master", redis_connected_slaves=0),
+        redis(info="master", redis_connected_slaves=1),
         {"cache": "sessions"},
     ),
+    Case("CacheServerDown", redis(redis_up=0), redis(redis_up=1), CACHE),
+    Case("CacheServerDown", redis(up=0) | {EXPORTER: constant(1)}, redis(up=0) | {EXPORTER: constant(0)}, CACHE),
+    Case("CacheReplicaDisconnected", redis(redis_master_link_up=0), redis(redis_master_link_up=1), CACHE),
+    Case("CacheNoFailover", redis("sentinel", redis_up=0), HAS_MAJORITY, CACHE),
+    Case("CacheNoFailover", redis("sentinel", up=0) | {EXPORTER: constant(1)}, HAS_MAJORITY, CACHE),
     Case(
-        "CacheNoPrimary",
-        {
-            'cluster_cache_primary{instance="rep1",cache="sessions"}': constant(1),
-            'cluster_cache_replicas{instance="rep1",cache="sessions"}': constant(0),
-        },
-        {
-            'cluster_cache_primary{instance="rep1",cache="sessions"}': constant(1),
-            'cluster_cache_replicas{instance="rep1",cache="sessions"}': constant(1),
-        },
-        {"cache": "sessions"},
+        "CacheNoFailover",
+        redis("sentinel", redis_up=1, redis_sentinel_master_ckquorum_status=0),
+        HAS_MAJORITY,
+        CACHE,
     ),
-    Case("CacheServerDown", *single_series("cluster_cache_up", 0, 1, instance="rep1", cache="sessions")),
-    Case(
-        "CacheReplicaDisconnected",
-        *single_series("cluster_cache_connected", 0, 1, instance="rep1", cache="sessions"),
-    ),
-    Case("CacheNoFailover", *single_series("cluster_cache_majority", 0, 1, instance="rep1", cache="sessions")),
     Case(
         "CacheFilling",
-        *single_series(
-            "cluster_cache_memory_share", 0.95, 0.8, summary_value="95", instance="rep1", cache="sessions"
-        ),
+        redis(redis_memory_used_bytes=95, redis_memory_max_bytes=100),
+        redis(redis_memory_used_bytes=80, redis_memory_max_bytes=100),
+        CACHE,
+        "95",
     ),
     Case("ShareCopyDown", *single_series("cluster_share_copy_up", 0, 1, instance="rep1", share="uploads")),
     Case("ShareNotMounted", *single_series("cluster_share_mounted", 0, 1, instance="web1", share="uploads")),

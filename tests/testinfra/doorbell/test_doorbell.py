@@ -24,8 +24,8 @@ def ask(path):
     connection = http.client.HTTPConnection(sys.argv[1], int(sys.argv[2]), timeout=3)
     connection.request("GET", path)
     return str(connection.getresponse().status)
-print(ask("/write"), ask("/read"), ask("/"))' $(sed -n "s|^ExecStart=.*doorbell [a-z_/]* ||p" \
-    /etc/systemd/system/cluster-doorbell.service)""",
+print(ask("/write"), ask("/read"), ask("/"))' $(sed -n "s/:/ /; s/^ListenStream=//p" \
+    /etc/systemd/system/cluster-doorbell.socket)""",
 }
 
 

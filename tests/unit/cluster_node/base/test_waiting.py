@@ -1,11 +1,9 @@
 """Programs on nodes wait with a time limit, and write metrics at an interval."""
 
 import subprocess
-from pathlib import Path
 
 import pytest
 
-from cluster_node.base import reporter
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.waiting import wait_for, wait_for_start
 
@@ -31,17 +29,3 @@ def test_a_server_that_does_not_start_is_stopped(command: list[str], answer: str
             with pytest.raises(RefusedError, match="its last message"):
                 wait_for_start(process, lambda: answer, 0.1, lambda: "its last message")
             assert process.returncode is not None
-
-
-def test_metrics_are_written_periodically(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    written: list[str] = []
-
-    def sleep(seconds: float) -> None:
-        written.append((tmp_path / "metrics.prom").read_text())
-        if len(written) == 2:
-            raise InterruptedError(str(seconds))
-
-    monkeypatch.setattr(reporter.time, "sleep", sleep)
-    with pytest.raises(InterruptedError, match="15"):
-        reporter.report_periodically(str(tmp_path / "metrics.prom"), 15, lambda: f"up {len(written)}\n")
-    assert written == ["up 0\n", "up 1\n"]

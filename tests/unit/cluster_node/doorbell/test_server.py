@@ -1,5 +1,6 @@
 """The health check reconnects after the server has restarted, but does not retry after a timeout."""
 
+import time
 from types import SimpleNamespace
 from unittest.mock import MagicMock
 
@@ -20,3 +21,13 @@ def test_only_a_check_that_fails_at_once_is_repeated(monkeypatch, seconds, answe
     database = server.Server(mode)
     database.connection = MagicMock()
     assert bool(database.state()) == answers
+
+
+def test_only_a_query_that_never_ends_counts_as_stuck():
+    database = server.Server(MagicMock())
+    database.started_at = time.monotonic() - 2 * server.STUCK_SECONDS
+    assert not database.is_stuck(), "no load balancer asks"
+    with database.lock:
+        assert database.is_stuck()
+        database.started_at = time.monotonic()
+        assert not database.is_stuck()

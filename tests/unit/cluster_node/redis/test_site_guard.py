@@ -38,9 +38,10 @@ def node(tmp_path, monkeypatch):
     monkeypatch.setattr(site_guard, "read_state", lambda _: SimpleNamespace(follows=fake.follows))
     monkeypatch.setattr(site_guard, "is_confirmed", lambda _: fake.confirmed)
     monkeypatch.setattr(site_guard, "read_config", lambda _: {MIN_REPLICAS: "1"})
-    monkeypatch.setattr(site_guard, "save_snapshot", lambda _: (data / "dump.rdb").write_text("keys"))
+    monkeypatch.setattr(site_guard, "save_snapshot", lambda *_: (data / "dump.rdb").write_text("keys"))
     fake.guard = Guard(
-        Settings("sessions", "redis", "e1", 1, {}, {}, str(data), "", "", False, "", "", [], ["e1", "e2"])
+        Settings("sessions", "redis", "e1", 1, {}, {}, str(data), "", "", False, "", "", [], ["e1", "e2"]),
+        str(tmp_path / "confirmed.json"),
     )
     return fake
 
@@ -67,3 +68,11 @@ def test_a_restart_of_the_guard_does_not_allow_writes_again(node):
     node.confirmed = True
     node.check()
     assert node.config[MIN_REPLICAS] == 1
+
+
+def test_a_restart_does_not_extend_the_lease(node):
+    node.check()
+    node.confirmed, node.now = False, node.now + LEASE_SECONDS
+    node.guard = Guard(node.guard.settings, node.guard.lease_file)
+    node.check()
+    assert node.config[MIN_REPLICAS] == TOO_MANY_REPLICAS

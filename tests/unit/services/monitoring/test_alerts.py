@@ -89,10 +89,10 @@ def test_recording_rules_precede_their_use() -> None:
     recorded = {rule["record"] for rule in ALL_RULES if "record" in rule}
     defined: set[str] = set()
     for rule in ALL_RULES:
-        used = set(re.findall(r"proxy:\w+:\w+", rule["expr"]))
+        used = set(re.findall(r"proxy:\w+:\w+|cluster_cache_\w+", rule["expr"]))
         assert used <= defined, rule
         defined |= {rule["record"]} & recorded if "record" in rule else set()
-    assert len(recorded) == 12
+    assert len(recorded) == 23
 
 
 def test_warnings_use_the_configured_forecast() -> None:

@@ -20,7 +20,6 @@ from cluster_cli.services.monitoring.dashboards.nodes import NODES
 from cluster_cli.topology.model import Topology
 from cluster_node.memcached import reporter as memcached
 from cluster_node.node_exporter.metrics import HELP
-from cluster_node.redis.state import COUNTERS
 from cluster_node.zookeeper import reporter as zookeeper
 from tests.paths import ROOT
 
@@ -58,9 +57,6 @@ def known_metrics() -> set[str]:
     names |= {f"cluster_memcached_{name}" for name in ("up", *memcached.METRICS)}
     names |= {f"cluster_zookeeper_{name}" for name in ("majority", "leader", "memory_share", *zookeeper.METRICS)}
     names |= {f"cluster_share_{name}" for name in ("copy_up", "unhealed_files", "mounted", "site_delay_seconds")}
-    names |= {
-        f"cluster_cache_{name}" for name in ("up", "primary", "connected", "majority", "memory_share", *COUNTERS)
-    }
     full = topology("monitoring")
     groups = [*alerts.rule_groups(cluster_of(full)), *health.rule_groups(cluster_of(full))]
     return names | {"ALERTS"} | {rule["record"] for group in groups for rule in group["rules"] if "record" in rule}
