@@ -1,7 +1,6 @@
 """Speed Ansible up: use Mitogen's strategy if it is compatible, and load only the required collection.
 
 Mitogen reuses one Python process per node instead of starting a process per task. Tasks behave the same with it.
-
 """
 
 import os

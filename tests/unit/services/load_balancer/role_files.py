@@ -1,5 +1,6 @@
 """Render the configuration files of the load balancer roles locally, with Ansible's templating."""
 
+import re
 from pathlib import Path
 from typing import Any
 
@@ -7,12 +8,14 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from cluster_cli.contract.connection import NO_PATHS
+from cluster_cli.platforms import DEFAULT_PLATFORM
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import load
 from tests.paths import ROOT
 
 FILES = {"haproxy": ("haproxy.cfg",), "nginx": ("nginx.conf",), "keepalived": ("keepalived.conf", "notify.sh")}
 LOADER = DataLoader()
+PLATFORM_LOOKUP = re.compile(r"lookup\('cluster.core.platform', '(\w+)'\)")
 
 
 def render_files(topology: Path) -> dict[str, str]:
@@ -32,14 +35,19 @@ def render_template(role: str, file: str, variables: dict[str, Any]) -> str:
         **variables,
         **runtime_variables(variables),
     }
-    text = trust_as_template((ROOT / f"roles/{role}/templates/{file}.j2").read_text(encoding="utf-8"))
+    text = role_text(f"{role}/templates/{file}.j2")
     return str(Templar(LOADER, merged).template(text, escape_backslashes=False, overrides={"trim_blocks": True}))
 
 
 def role_variables(role: str, kind: str) -> dict[str, Any]:
     """Return the variables that a role defines in `kind`, which is "defaults" or "vars"."""
-    path = ROOT / f"roles/{role}/{kind}/main.yml"
-    return dict(LOADER.load_from_file(str(path), trusted_as_template=True))
+    return dict(LOADER.load(role_text(f"{role}/{kind}/main.yml")))
+
+
+def role_text(path: str) -> str:
+    """Return a file of a role as a template. The collection is not loaded, so its platform lookup is done here."""
+    text = (ROOT / "roles" / path).read_text(encoding="utf-8")
+    return trust_as_template(PLATFORM_LOOKUP.sub(lambda m: repr(getattr(DEFAULT_PLATFORM.names, m[1])), text))
 
 
 def runtime_variables(variables: dict[str, Any]) -> dict[str, Any]:
