@@ -1,2 +1,4 @@
 ---
-# All settings are in .config/molecule/config.yml.
+ansible:
+  playbooks:
+    prepare: ../shared/certificates.yml

@@ -1,4 +1,4 @@
 ---
 ansible:
   playbooks:
-    prepare: prepare.yml
+    prepare: ../shared/certificates.yml

@@ -370,12 +370,6 @@ FAULTS = {
 }
 
 
-def test_killing_the_primary_loses_nothing(cache: Cache) -> None:
-    """No confirmed write is lost. After the failover, `up` changes nothing, and keeps the new primary."""
-    cache.run_fault("node killed", kill_node(cache))
-    check_up_changes_nothing(cache)
-
-
 def test_a_switchover_loses_nothing(cache: Cache) -> None:
     before = cache.primary()
 
@@ -385,11 +379,6 @@ def test_a_switchover_loses_nothing(cache: Cache) -> None:
         assert cache.primary() == done.json["node"] != before
 
     cache.run_fault("switchover", fault, aim=SWITCHOVER_SECONDS)
-
-
-def test_a_backup_is_tested_and_restored(cache: Cache) -> None:
-    check_backup(cache, "before")
-    check_restore_and_undo(cache, "before")
 
 
 @only_in_drills

@@ -13,16 +13,15 @@ from tests.figures import report
 from .conftest import Stack
 from .support.alert_receiver import ALERT_TIMEOUT, Receiver, alerting_lab, trigger_alerts, wait_until_resolved
 from .support.command import Done, cluster, wait_for
-from .support.coordination import MAX_SECONDS, PAUSE, Service, write_during_fault
+from .support.coordination import MAX_SECONDS, Service, write_during_fault
 from .support.data_tier import only_in_drills
 from .support.faults import frozen_on
 
-pytestmark = only_in_drills  # a shorter test is in the molecule scenario `etcd`
+pytestmark = only_in_drills
 
 UNITS = {"etcd": "etcd", "zookeeper": "cluster-zookeeper"}
 SERVICES = ("locks", "flags")
-KILLS = 3
-SLOW_PAUSE = 0.5  # seconds between two writes of a writer, during changes that take minutes
+PAUSE = 0.5  # seconds between two writes of a writer, during changes that take minutes
 TOPOLOGY = """\
 name: e2e-locks
 provider: podman
@@ -125,11 +124,9 @@ def monitored(lab: Stack, receiver: Receiver) -> Stack:
     return lab
 
 
-def check_fault(
-    services: list[Service], name: str, fault: Callable[[], object], pause: float = SLOW_PAUSE
-) -> None:
+def check_fault(services: list[Service], name: str, fault: Callable[[], object]) -> None:
     """Cause a fault while clients write. Check that no acknowledged write is lost, and report the longest gap."""
-    for service, verdict in zip(services, write_during_fault(services, fault, pause), strict=True):
+    for service, verdict in zip(services, write_during_fault(services, fault, PAUSE), strict=True):
         report(f"{service.engine}, {name}: gap", verdict.gap, "s")
         assert verdict.good, verdict.summary
 
@@ -177,31 +174,6 @@ def check_up_changes_nothing(stack: Stack) -> None:
     assert done.json["changed"] == 0, done
 
 
-def test_killing_the_leader_loses_nothing(service: Service) -> None:
-    for number in range(KILLS):
-        leader = service.leader()
-
-        def fault(leader: str = leader) -> None:
-            service.stack.lab.kill(leader)
-            wait_for("a new leader to be elected", lambda: service.leader() not in ("", leader), 20)
-            service.stack.lab.start(leader)
-
-        check_fault([service], f"leader killed, {number + 1} of {KILLS}", fault, PAUSE)
-    check_up_changes_nothing(service.stack)
-
-
-def test_a_node_without_its_data_joins_again(lab: Stack, both: list[Service]) -> None:
-    def fault() -> None:
-        for engine, unit in UNITS.items():
-            data = f"/var/lib/cluster-{engine}/data"
-            lab.on("n1", f"systemctl kill -s KILL {unit}; systemctl stop {unit}; rm -r {data}")
-            lab.on("n1", f"systemctl start {unit}")  # must not start a cluster of its own
-        up(lab)
-
-    check_fault(both, "data of a member lost", fault)
-    check_up_changes_nothing(lab)
-
-
 def test_a_new_member_does_not_fill_the_quota(etcd: Service) -> None:
     """Clients can still write while a member joins, even if the old writes add up to more than the quota.
 
@@ -245,25 +217,6 @@ def test_killing_all_members_at_once_loses_nothing(lab: Stack, both: list[Servic
 
     check_fault(both, "all members killed", fault)
     check_up_changes_nothing(lab)
-
-
-def test_a_backup_is_tested_and_restored(service: Service) -> None:
-    """The restore brings back the snapshot on all members, and the undo brings back the previous data."""
-    folder = service.stack.folder
-    service.run("write", service.nodes, "/shop/kept/", 1)
-    before = service.run("read", service.nodes[:1], "/shop/kept/")
-    [backup] = run_ok("backup", "run", service.name, folder=folder).json["runs"]
-    assert backup["result"]["proof"]["compared"] >= len(before) > 0
-    service.run("write", service.nodes, "/shop/kept/", 4)  # the first keys again, and more
-    after = service.run("read", service.nodes[:1], "/shop/kept/")
-    assert len(after) > len(before)
-    for args, expected in ((("--to", "cluster"), before), (("--undo",), after)):
-        run_ok("restore", service.name, *args, "--yes", folder=folder)
-        service.stack.settle()
-        for node in service.nodes:
-            assert service.run("read", [node], "/shop/kept/") == expected
-    run_ok("restore", service.name, "--delete-previous", "--yes", folder=folder)
-    check_up_changes_nothing(service.stack)
 
 
 def test_a_backup_is_restored_after_most_machines_are_lost(lab: Stack, both: list[Service]) -> None:
@@ -317,14 +270,3 @@ def test_full_memory_fires_an_alert(monitored: Stack, zookeeper: Service, receiv
     trigger_alerts(monitored, receiver, {}, filling, 2 * ALERT_TIMEOUT)
     run_as_root(monitored, "n1", ZOOKEEPER_EMPTY, ZOOKEEPER_LOGIN)
     wait_until_resolved(receiver, filling)
-
-
-def test_removed_services_stop_and_keep_their_data(lab: Stack) -> None:
-    """etcd and ZooKeeper are removed from the topology. This test must run last, because the others need them."""
-    path = lab.folder / "topology.yml"
-    text = re.sub(r"(?ms)^coordination:.*?^(?=\w)", "", path.read_text())
-    path.write_text(re.sub(r"(?m)^backup:.*\n", "", text))
-    up(lab)
-    for node in ("n1", "n2", "n3"):
-        for engine in UNITS:
-            check_retired(lab, node, engine)

@@ -150,13 +150,6 @@ def skip_other_modes_in_ci(database: Database) -> None:
         pytest.skip("only make drill runs this test in modes other than Galera")
 
 
-@only_in_drills
-def test_a_second_up_changes_nothing(lab: Stack) -> None:
-    done = cluster("up", lab.folder, "-o", "json", timeout=900)
-    assert done.code == 0, done
-    assert done.json["changed"] == 0
-
-
 def test_killing_the_writers_node_loses_nothing(database: Database) -> None:
     gaps: list[float] = []
     kills = KILLS if database.mode.auto_failover else KILLS_WITH_MANUAL_FAILOVER

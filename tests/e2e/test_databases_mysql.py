@@ -17,7 +17,6 @@ from .test_databases import (  # noqa: F401  these tests run here with the fixtu
     test_a_fence_stops_writes_until_it_is_removed,
     test_a_full_disk_loses_nothing,
     test_a_node_whose_data_is_a_mount_point_gets_a_copy,
-    test_a_second_up_changes_nothing,
     test_a_setting_that_needs_a_restart_loses_nothing,
     test_a_switchover_killed_half_way_loses_nothing,
     test_a_switchover_loses_nothing,

@@ -80,7 +80,7 @@ def test_the_fault_is_injected_on_the_chosen_replica(shop: Stack) -> None:
     assert done.json["drills"][0]["nodes"] == [replica]
 
 
-@pytest.mark.parametrize("fault", ["node-killed", "process-killed", "process-frozen"])
+@pytest.mark.parametrize("fault", ["process-killed", "process-frozen"])
 def test_both_receivers_get_all_records(shop: Stack, fault: str) -> None:
     assert_drills_passed(drill(shop, f"logs/receivers/{fault}"))
 

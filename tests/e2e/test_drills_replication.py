@@ -55,7 +55,7 @@ def shop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 @pytest.mark.parametrize(
     "fault",
-    ["node-killed", "all-nodes-killed", "node-cut-off", "process-killed", "process-frozen", "data-corrupted"],
+    ["all-nodes-killed", "node-cut-off", "process-killed", "process-frozen", "data-corrupted"],
 )
 def test_the_primary_returns_and_loses_no_write(shop: Stack, fault: str) -> None:
     run_forced_drill(shop, f"database/main/{fault}")

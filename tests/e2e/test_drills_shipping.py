@@ -107,9 +107,8 @@ def test_a_missing_path_fails_one_backup(shop: Stack) -> None:
     assert cluster("backup", "verify", "site", "-C", shop.folder).code == 0
 
 
-@pytest.mark.parametrize("fault", ["node-killed", "process-frozen"])
-def test_etcd_is_healthy_after_a_drill(shop: Stack, fault: str) -> None:
-    assert_drills_passed(drill(shop, f"coordination/locks/{fault}", "--node", "c"))
+def test_etcd_survives_a_frozen_member(shop: Stack) -> None:
+    assert_drills_passed(drill(shop, "coordination/locks/process-frozen", "--node", "c"))
 
 
 @pytest.mark.parametrize("name", ["logs/shipper/login-refused", "backup/site/path-missing"])

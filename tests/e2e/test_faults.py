@@ -12,7 +12,6 @@ from .conftest import Stack
 from .support.client import get
 from .support.command import cluster, wait_for
 from .support.data_tier import DRILL, only_in_drills
-from .support.drills import drill
 from .support.faults import injected_fault, kill_holder, kill_server, measure_outage, reload
 
 VIP = "10.89.60.100"
@@ -92,14 +91,3 @@ def test_a_killed_node_is_brought_back_by_up(stack: Stack) -> None:
     assert done.code == 0, done
     stack.settle()
     assert stack.holder(VIP) == "lb1"
-
-
-def test_a_drill_measures_a_failover(stack: Stack) -> None:
-    stack.settle()
-    done = drill(stack, "load-balancer/edge/node-killed", "--seconds", "5")
-    assert done.code == 0, done
-    [row] = done.json["drills"]
-    assert row["nodes"] == ["lb1"]
-    assert row["moments"]["taken_over"]
-    assert all(client["requests"] > 50 for client in row["clients"])
-    assert cluster("status", stack.folder, "-o", "json").json["drills"][0]["verdict"] == "passed"

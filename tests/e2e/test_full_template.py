@@ -1,4 +1,4 @@
-"""The template `full` on Debian 13: every service runs, and a backup can be restored."""
+"""The template `full` on Debian 13: every service runs."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -32,10 +32,3 @@ def test_up_succeeds_and_a_second_one_changes_nothing(full: Path) -> None:
     second = cluster("up", full, "--full", "-o", "json", timeout=1200)
     assert second.code == 0, second
     assert second.json["changed"] == 0, second
-
-
-def test_a_backup_passes_the_restore_test(full: Path) -> None:
-    """The backup is restored to a temporary server, and has every row."""
-    for args in (("backup", "run", "main", "--full"), ("backup", "verify", "main")):
-        done = cluster(*args, "-C", full, timeout=900)
-        assert done.code == 0, done

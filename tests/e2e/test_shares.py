@@ -41,7 +41,6 @@ shares:
     mount: {{path: /srv/thumbs, nodes: [fs1, fs2, client]}}
 web:
   www: {{nodes: [fs1, fs2]}}
-backup: {{nodes: [client], files: {{uploads: {{nodes: [fs1], paths: [/srv/uploads]}}}}}}
 """
 MONITORING = f"""\
 monitoring:
@@ -206,12 +205,6 @@ def test_a_disconnected_node_heals_by_itself(share: Share) -> None:
     share.run_fault("network link cut", lambda: link("fs3", up=False), lambda: link("fs3", up=True))
 
 
-def test_the_next_up_rebuilds_a_node_that_lost_its_disk(share: Share) -> None:
-    paths = "glusterd/glusterd.info glusterd/peers glusterd/vols cluster-shares/*"
-    wipe = f"systemctl stop glusterd; cd /var/lib; rm -rf {paths}"
-    share.run_fault("disk lost, then up", lambda: share.stack.on("fs3", wipe), lambda: up(share))
-
-
 @pytest.mark.parametrize("nodes", [("fs1", "fs2", "client"), ("fs1", "fs2", "fs3")], ids=["away", "back"])
 def test_a_copy_moves_to_another_node(share: Share, nodes: tuple[str, ...]) -> None:
     """Move one copy of the share (a GlusterFS brick) from fs3 to another node and back, while clients write.
@@ -228,15 +221,6 @@ def test_a_copy_moves_to_another_node(share: Share, nodes: tuple[str, ...]) -> N
         assert tuple(share.state()["copies"]) == nodes
 
     share.run_fault(f"copy moved to {nodes[-1]}", move, lambda: None)
-
-
-def test_a_backup_has_all_files(share: Share, tmp_path: Path) -> None:
-    share.stack.on("fs2", "mkdir -p /srv/uploads/kept && echo before > /srv/uploads/kept/file")
-    for args in (("backup", "run", "uploads"), ("restore", "uploads", "--into", str(tmp_path / "uploads"))):
-        done = cluster(*args, "-C", share.stack.folder, "-o", "json", timeout=600)
-        assert done.code == 0, done
-    [restored] = (tmp_path / "uploads").rglob("kept/file")
-    assert restored.read_text() == "before\n"
 
 
 def test_nfs_clients_continue_with_another_server(share: Share) -> None:

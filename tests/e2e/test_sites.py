@@ -29,8 +29,6 @@ from .support.lean import with_slow_vrrp, without_hardening
 from .support.site_topologies import EXAMPLE, MODES, SMALL, example_with
 from .support.two_sites import DATABASE_NAMES, OTHER_SITE, ROWS, TwoSites
 
-# `make drill` has the real time limits. `make test` is slower, because it runs two labs at a time, so its limits
-# are generous and only detect a hang.
 GAP_SECONDS, PROMOTION_SECONDS = 5, 60
 CYCLES = 5 if DRILL else 1
 

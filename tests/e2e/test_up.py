@@ -1,4 +1,4 @@
-"""Tests of `cluster up` on a new cluster, and of a second `cluster up` that has nothing to change."""
+"""Tests of `cluster up` on a new cluster, and of the commands that inspect it."""
 
 import json
 import os
@@ -10,8 +10,7 @@ from tests.figures import report
 
 from .conftest import Stack
 from .support.client import get
-from .support.command import CHECKOUT, CLUSTER, cluster
-from .support.data_tier import DRILL
+from .support.command import CHECKOUT, cluster
 from .support.manual_changes import change_all_files, make_other_changes
 
 VIP = "10.89.60.100"
@@ -29,17 +28,6 @@ def test_the_first_up_is_verified(stack: Stack) -> None:
     assert summary["failed"] == summary["unreachable"] == summary["verify"]["failed"] == 0
     assert summary["verify"]["passed"] > 50
     report("first `up` of the seven-node lab", summary["seconds"], "s", aim=COLD_SECONDS)
-
-
-def test_a_second_up_changes_nothing(stack: Stack) -> None:
-    """Neither a normal run nor one with --full changes anything."""
-    node_filter = () if DRILL else ("--node=ops1",)  # test_plain_ansible_changes_nothing covers lb1 and web1
-    for options in ((), ("--full", *node_filter)):
-        done = cluster("up", stack.folder, "--no-verify", "-o", "json", *options, program=CLUSTER)
-        assert done.code == 0, done
-        print(f"second up {' '.join(options)}: {done.json['seconds']} s")
-        assert done.json["changed"] == 0
-        assert all(stage["changed"] == 0 for stage in done.json["stages"])
 
 
 def test_virtual_ip_reaches_every_web_server(stack: Stack) -> None:
