@@ -14,7 +14,7 @@ from tests.e2e.support.command import cluster
 from tests.fork_server import CLUSTER
 
 CERTIFICATES = "/etc/cluster/certificates"
-ACCOUNT = "shop"  # each example has an account, a schema or a prefix of this name
+ACCOUNT = "shop"  # each example has an account, schema, prefix or directory of this name
 
 
 @dataclass(frozen=True)
@@ -101,11 +101,11 @@ class CoordinationData(Data):
 
 class ShareData(Data):
     def write(self, value: str) -> None:
-        self.stack.on(self.members.nodes[0], f"echo {value} | dd of=/srv/{self.name}/test conv=fsync")
+        self.stack.on(self.members.nodes[0], f"echo {value} | dd of=/srv/{self.name}/shop/test conv=fsync")
 
     def read(self, node: str) -> str:
         """Read the node's own replica, because a mount would also use the replicas of other nodes."""
-        return self.stack.on(node, f"find /var/lib/cluster-shares/{self.name} -name test -exec cat {{}} +")
+        return self.stack.on(node, f"cat /var/lib/cluster-shares/{self.name}/brick/shop/test")
 
 
 DATA: dict[str, type[Data]] = {  # by the name of the service

@@ -4,6 +4,7 @@ import shutil
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -83,7 +84,7 @@ class Lab:
         self.values[data.name] = value
         for node in data.members.nodes:
             description = f"{node} to have the value `{value}` of {data.members.title}"
-            wait_for(description, lambda node=node: value in data.read(node), SETTLE_SECONDS, every=1)
+            wait_for(description, partial(has_value, data, node, value), 120, every=3)
 
     def lose_node(self, drill: Drill) -> dict[str, Any]:
         """Return the result of a drill in which a target loses its active node, or else its first node.
@@ -136,6 +137,15 @@ class Lab:
         sections = yaml.safe_load(path.read_text())
         path.write_text(yaml.safe_dump({key: sections[key] for key in MACHINE_SECTIONS if key in sections}))
         self.run("up", "--yes", "--no-verify")
+
+
+def has_value(data: Data, node: str, value: str) -> bool:
+    """Return whether a node has a value. The client may fail while the node is still catching up."""
+    try:
+        return value in data.read(node)
+    except AssertionError as error:
+        print(str(error)[-500:])
+        return False
 
 
 def victim(target: DrillTarget, status: Document) -> str:

@@ -104,8 +104,9 @@ def test_a_backup_is_restored_and_the_restore_is_undone(lab: Lab, subject: Subje
         result = lab.run("backup", "run", group.name, "--full").json["runs"][0]["result"]
         lab.run("backup", "verify", group.name)
         lab.write(data, "damaged-value")
-        backup = result["id"] if "id" in result else result["ids"][0]
-        lab.run("restore", group.name, "--backup", backup, "--to", "cluster", "--yes")
+        # Without the ID, the restore of a database would also replay the damage from the binary logs.
+        chosen = ["--backup", result["id"]] if "id" in result else []
+        lab.run("restore", group.name, *chosen, "--to", "cluster", "--yes")
         lab.expect(data, "saved-value")
         lab.settle()
         lab.run("restore", group.name, "--undo", "--yes")

@@ -1,4 +1,4 @@
-# A MariaDB primary with a replica, a standby and a spare node. It is backed up and monitored.
+# A MariaDB primary with a replica and a standby. It is backed up and monitored.
 # Services: database backup standby monitoring grafana
 name: c-replication
 provider: podman
@@ -9,28 +9,27 @@ nodes:
 
 load_balancers:
   edge:
-    nodes: [n4]
+    nodes: [n2]
     frontends: {shop: {bind: 80, backend: shop}} # for the blackbox exporter
-    backends: {shop: {nodes: [n4], port: 8080}}
+    backends: {shop: {nodes: [n2], port: 8080}}
 
 web:
-  shop: {nodes: [n4], port: 8080}
+  shop: {nodes: [n2], port: 8080}
 
 databases:
   main:
     mode: replication
     nodes: [n1, n2]
     standby: {n3: 0s}
-    spares: [n4]
     schemas: [shop]
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
 
 backup:
-  nodes: [n3]
+  nodes: [n4]
   files:
     hosts: {nodes: [n1], paths: [/etc/hosts]}
 
-monitoring: {nodes: [n1, n4], interval: 5s, grafana: {nodes: [n1]}}
+monitoring: {nodes: [n1, n2], interval: 5s, grafana: {nodes: [n1]}}
 
 playbooks:
   package: {file: files/grafana.yml, before: grafana}

@@ -20,6 +20,9 @@ shares:
 backup:
   nodes: [n3]
   files:
-    uploads: {nodes: [n2], paths: [/srv/uploads]}
+    uploads: {nodes: [n2], paths: [/srv/uploads/shop]} # a mount point cannot be restored in place
 
 monitoring: {nodes: [n3], interval: 5s}
+
+playbooks:
+  folder: {file: files/folder.yml, after: shares}

@@ -14,6 +14,7 @@ databases:
   main:
     mode: replication
     nodes: [east1, east2]
+    spares: [witness1]
     schemas: [shop]
     settings: {innodb_buffer_pool_size: 64M, performance_schema: "OFF"}
   main-west:
