@@ -58,7 +58,6 @@ e2e/monitoring: [monitoring, prometheus, alertmanager, node_exporter, blackbox_e
 e2e/names: [base, preparation]
 e2e/networks: [network, firewall]
 e2e/nfs_kerberos: [shares, nfs_ganesha]
-e2e/nginx: [nginx, web, keepalived]
 e2e/node_kinds: [cluster_cli/operations/rolling/*, cluster_cli/render/node_edits/*]
 e2e/own_alerts: [monitoring, alertmanager]
 e2e/parallel_stages: [cluster_cli/runs/schedule.py]
