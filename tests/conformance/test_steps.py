@@ -120,13 +120,11 @@ def test_a_backup_is_restored_and_the_restore_is_undone(lab: Lab, subject: Subje
 def continuing_units(lab: Lab, subject: Subject, node: str) -> set[str]:
     """Return the units of a service that continue on a node without the service's section.
 
-    These are the units that the smaller topology still allows, those of the operating system, and those of a
-    service that has replicas and declares no `stop_if_removed`.
+    These are the units that the smaller topology still allows, those of the operating system, and those on a
+    node with a replica, if the service declares no `stop_if_removed`.
     """
-    if (
-        any(node in group.nodes for group in subject.members if subject.replicated)
-        and not subject.service.stop_if_removed
-    ):
+    has_replica = any(node in group.nodes for group in subject.replicated)
+    if has_replica and not subject.service.stop_if_removed:
         return subject.units(node)
     allowed = lab.stack.workspace.inventory.host(node).vars["base_units"]
     return {
