@@ -127,6 +127,12 @@ class Lab:
         self.settle()
         self.assert_up_changes_nothing()
 
+    def rejoin_standbys(self, group: Members) -> None:
+        """Copy restored data to the standbys of a database. Until the user does this, they keep the old data."""
+        database = self.example.topology.databases.get(group.name)
+        for node in database.standby if database else ():
+            self.run("rejoin", node, group.name, "--yes")
+
     def remove_services(self) -> None:
         """Take the sections of all services out of the topology, and apply it.
 

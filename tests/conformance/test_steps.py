@@ -108,10 +108,12 @@ def test_a_backup_is_restored_and_the_restore_is_undone(lab: Lab, subject: Subje
         chosen = ["--backup", result["id"]] if "id" in result else []
         lab.run("restore", group.name, *chosen, "--to", "cluster", "--yes")
         lab.expect(data, "saved-value")
+        lab.rejoin_standbys(group)
         lab.settle()
         lab.run("restore", group.name, "--undo", "--yes")
         lab.expect(data, "damaged-value")
         lab.run("restore", group.name, "--delete-previous", "--yes")
+        lab.rejoin_standbys(group)
         lab.settle()
         lab.write(data, "later-value")
     lab.assert_up_changes_nothing()

@@ -70,7 +70,9 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: Shop, backups: Backu
         for node in reversed(shop.nodes):
             backups.stack.on(
                 node,
-                MOVE.format(unit="mariadb", look="systemctl restart 'cluster-doorbell*' cluster-backup-source"),
+                MOVE.format(
+                    unit="mariadb", look="systemctl restart 'cluster-doorbell*.service' cluster-backup-source"
+                ),
                 180,
             )
         done = cluster("up", backups.stack.folder, "--only", "database", timeout=600)

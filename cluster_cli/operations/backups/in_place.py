@@ -229,6 +229,10 @@ def planned_changes(
             f"{state['room'] // exchange.MEBIBYTE} MB are free, "
             f"{state['data'] // exchange.MEBIBYTE} MB will be moved aside"
         )
+    for node in live.database.standby:
+        lines.append(
+            f"{node}: the standby keeps the previous data until you run: cluster rejoin {node} {live.name}"
+        )
     return lines
 
 

@@ -39,7 +39,9 @@ MOVE_BACK = (
     "find /var/lib/mysql -mindepth 1 -delete; cp -a /var/lib/mysql.big/. /var/lib/mysql/; "
     "rm -rf /var/lib/mysql.big; systemctl start {unit}; {look}"
 )
-RESTART_UNITS = "systemctl try-restart 'cluster-doorbell*' 'cluster-room*'"  # so that they see the new mount
+RESTART_UNITS = (
+    "systemctl try-restart 'cluster-doorbell*.service' 'cluster-room*'"  # so that they see the new mount
+)
 Fault = Callable[[Ledger], object]
 
 

@@ -7,9 +7,11 @@ from dataclasses import replace
 import pytest
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.operations.backups import in_place
 from cluster_cli.operations.backups.restoring import RestoreRequest
 from cluster_cli.operations.backups.stages import release_series
+from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note
 
@@ -95,3 +97,14 @@ def test_an_interrupted_exchange_can_be_undone(phase: str) -> None:
 def test_releases_are_compared_as_numbers() -> None:
     assert release_series("10.11.19-MariaDB-0+deb12u1") < release_series("11.8.6-MariaDB")
     assert release_series("9.7.4-1") == release_series("9.7.10")
+
+
+def test_the_plan_says_that_a_standby_must_rejoin(tmp_path) -> None:
+    (tmp_path / "topology.yml").write_text(
+        "name: shop\nprovider: podman\nnetwork: {subnet: 10.89.9.0/24}\nnodes: {a: {}, b: {}, late1: {}}\n"
+        "databases: {main: {mode: replication, nodes: [a, b], standby: {late1: 1h}}}\n"
+    )
+    workspace = Workspace.open(tmp_path)
+    live = LiveDatabase("main", workspace.topology.databases["main"], workspace)
+    lines = in_place.planned_changes(live, {}, replace(NOTE, seed="a"), 0)
+    assert lines[-1] == "late1: the standby keeps the previous data until you run: cluster rejoin late1 main"
