@@ -131,7 +131,7 @@ def command(
     """
     from cluster_cli.commands.show.run import show_summary
     from cluster_cli.operations.apply import Request, bring_up
-    from cluster_cli.operations.up import is_lab_only
+    from cluster_cli.operations.up import only_creates_nodes
 
     if store:
         if nodes or only:
@@ -156,5 +156,5 @@ def command(
             debug=context.find_root().obj.debug,
         )
         summary = bring_up(cluster, request)
-    show_summary(summary, as_json=output == "json", detail=detail, lab_only=is_lab_only(only))
+    show_summary(summary, as_json=output == "json", detail=detail, lab_only=only_creates_nodes(only))
     context.exit(summary.code)

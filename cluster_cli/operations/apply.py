@@ -10,7 +10,7 @@ from cluster_cli.base.events import Detail, RunSummary
 from cluster_cli.operations.existing import data_machines
 from cluster_cli.operations.existing.consent import Consent, ServicesInUseError, ask_to_replace
 from cluster_cli.operations.removed_nodes import removed_nodes
-from cluster_cli.operations.up import is_lab_only, planned_stage_names, up
+from cluster_cli.operations.up import only_creates_nodes, planned_stage_names, up
 from cluster_cli.operations.upgrade import progress
 from cluster_cli.providers.interface import NodesWithDataError
 from cluster_cli.render.playbooks import with_playbooks
@@ -108,7 +108,7 @@ def run_up(workspace: Workspace, request: Request, consent: Consent) -> tuple[Ru
     """Apply the topology in one recorded run."""
     inventory = with_playbooks(workspace.render(), workspace.topology)
     stages = selected_stages(set(inventory.groups()), request.only, workspace.stages)
-    verify = request.verify and not is_lab_only(request.only)
+    verify = request.verify and not only_creates_nodes(request.only)
     has_extra_copies = bool(extra_copy_nodes(workspace.topology)) and not request.only
     stage_names = planned_stage_names(
         stages, lab=workspace.topology.traits.creates_nodes, verifying=verify, has_copies=has_extra_copies

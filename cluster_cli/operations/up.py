@@ -39,7 +39,7 @@ TITLES = {CONTACT: "Connect to every node", VERIFY: "Verify every node"}
 NO_CONSENT = Consent()
 
 
-def is_lab_only(only: Sequence[str]) -> bool:
+def only_creates_nodes(only: Sequence[str]) -> bool:
     """Return whether the run only creates the lab's nodes and applies no roles."""
     return set(only) == {LAB}
 
@@ -104,7 +104,7 @@ def up(
             start_nodes(workspace, lambda node, text: run.emit(Step(LAB, text, node)), may_delete=may_delete)
     outcome = Outcome()
     reachable = contact_all(run, outcome, nodes)
-    if is_lab_only(only):
+    if only_creates_nodes(only):
         return outcome
     stages = stages_for(set(workspace.render().groups()), tuple(only), workspace.stages)
     has_sites = "sites" in {stage.name for stage in stages}
