@@ -135,7 +135,7 @@ def test_roles_ask_the_platform_for_their_packages() -> None:
         asked = re.findall(r"'([\w/:]+)'", "".join(texts[role].split("'cluster.core.platform', 'packages'")[1:]))
         assert any(name == word or (word[-1] in "/:" and name.startswith(word)) for word in asked), (role, name)
     for role, text in texts.items():
-        assert not re.findall(r"core\.packages:\n +name:(?! \"\{\{ )", text), role
+        assert not re.findall(r"core\.packages:\n +name:(?! (?:\"|>-\n +)\{\{ )", text), role
         assert not re.findall(r"^__\w+_packages:(?: \[|\n)", text, re.MULTILINE), role
 
 

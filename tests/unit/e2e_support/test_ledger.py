@@ -19,6 +19,7 @@ from cluster_node.database import ledger
 from cluster_node.database.connection import classify_error, try_insert, validate_table_name
 from cluster_node.database.ledger import Ledger, Record, Row, format_table, parse_records, verdict
 from cluster_node.drill.verdict import IDS_PER_WRITER, OK, REFUSED, UNKNOWN, longest_failure_streak
+from tests.e2e.support.command import wait_for
 
 NODES = ("a", "b", "c")
 
@@ -347,8 +348,10 @@ def test_an_acknowledgement_is_on_disk_before_the_next_row_is_sent(
 
 
 def test_waiting_times_out_with_the_last_error(make_ledger: LedgerFactory) -> None:
-    with make_ledger() as writers, pytest.raises(TimeoutError, match="0 of 1 rows .* nobody listens"):
-        writers.wait_for(1, 0.1)
+    with make_ledger() as writers:
+        wait_for("the first refusal", writers.records, 60)
+        with pytest.raises(TimeoutError, match="0 of 1 rows .* nobody listens"):
+            writers.wait_for(1, 0.1)
     assert {record.kind for record in writers.records()} == {"refused"}
 
 
