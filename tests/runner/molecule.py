@@ -26,7 +26,7 @@ ONE_PYTHON = {  # runs one Python process on each node instead of two
     "ANSIBLE_INVENTORY_PLUGINS": str(ROOT / "molecule/shared/inventory"),
     "ANSIBLE_INVENTORY_ENABLED": "accelerated,host_list,yaml,ini",
 }
-TESTED_ELSEWHERE = {"replication-mysql", "sites", "distance"}  # by the conformance suite
+TESTED_ELSEWHERE = {"replication-mysql", "sites", "distance"}  # the same roles run in other groups
 IMPORTED = re.compile(r"import_playbook: \.\./(\w+)/side_effect\.yml")
 LOCKED = 75  # exit code of `cluster` while another run works on the cluster
 LOCKED_SECONDS = 60  # how long to wait for that run
