@@ -33,8 +33,8 @@ class Drbd(Model):
     )
     minor: Annotated[int, Field(ge=0, le=99, strict=True)] = Field(
         default=0,
-        description=f"Number of the device: 0 is /dev/drbd0. The nodes replicate on the port {FIRST_PORT} plus this "
-        "number. Resources on the same node need different numbers.",
+        description=f"Number of the device: 0 is /dev/drbd0. The nodes replicate on the port {FIRST_PORT} plus "
+        "this number. Resources on the same node need different numbers.",
     )
     resync_rate: Size = Field(
         default="100m", description="Most bytes per second with which an outdated copy catches up."
