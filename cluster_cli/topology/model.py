@@ -44,6 +44,7 @@ from cluster_cli.topology.machines import Libvirt, MachineSettings, Opentofu, Vs
 from cluster_cli.topology.monitoring import Monitoring
 from cluster_cli.topology.networks import Addresses, Networks, NodeInterface, Route
 from cluster_cli.topology.own_files import OwnFiles
+from cluster_cli.topology.pacemaker import Pacemaker
 from cluster_cli.topology.playbooks import Playbook
 from cluster_cli.topology.repositories import Repository
 from cluster_cli.topology.security import Access, Audit, Certificates, Firewall, Hardening
@@ -265,6 +266,9 @@ class Topology(Model):
     shares: dict[Name, Share] = Field(default={}, description="Shared file systems (GlusterFS), by name.")
     coordination: dict[Name, Coordination] = Field(
         default={}, description="Coordination services (etcd or ZooKeeper), by name."
+    )
+    pacemaker: Pacemaker | None = Field(
+        default=None, description="Failover of any service with Pacemaker and Corosync, with fencing."
     )
     applications: dict[Name, Application] = Field(
         default={}, description="Your own applications that get connection settings from the cluster, by name."
