@@ -57,6 +57,9 @@
 - name: Write the settings of applications
   ansible.builtin.import_playbook: application_settings.yml
 
+- name: Set up Pacemaker
+  ansible.builtin.import_playbook: pacemaker.yml
+
 - name: Set up web servers
   ansible.builtin.import_playbook: web.yml
 

@@ -31,6 +31,7 @@ class DrillClient:
         secrets: Further settings whose values are secrets, as {setting: name of the secret}.
         nodes: The nodes that can run the client, as root. It then runs only in the drills of the targets that it
             uses. If there are none, it runs in all drills, on the control machine or the node of `--clients-on`.
+        follows_service: Whether the client runs on all of `nodes`, and reports only where the service is active.
         driver_nodes: The only nodes that have the Python driver that the program needs; empty if it needs none.
         writes: Whether the client writes numbered entries. Each acknowledged entry must exist after the drill.
         copies: The nodes that must each have all entries. The program reads the entries on each of them. If there
@@ -50,6 +51,7 @@ class DrillClient:
     settings: Mapping[str, Any] = field(default_factory=dict)
     secrets: Mapping[str, str] = field(default_factory=dict)
     nodes: tuple[str, ...] = ()
+    follows_service: bool = False
     driver_nodes: tuple[str, ...] = ()
     writes: bool = False
     copies: tuple[str, ...] = ()

@@ -64,6 +64,8 @@ class Members:
             `WriterRow`.
         addresses: The virtual IPs that the nodes share. A drained node (one taken out of service) releases them.
         balanced: Whether load balancers send requests to the nodes. A drained node gets no requests.
+        drained_by: The stage that stops the group's work on a drained node, and moves it to the other nodes. A
+            drained node need not be healthy in such a group, and a primary can be drained.
         impact: For each node, a description of the effect on clients while the node is upgraded. The
             description need not mention that writes or virtual IPs move to another node.
         local_data: For each node, a description of the data that exists only on its disk.
@@ -87,6 +89,7 @@ class Members:
     state: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()
     balanced: bool = False
+    drained_by: str = ""
     impact: Mapping[str, str] = field(default_factory=dict)
     local_data: Mapping[str, str] = field(default_factory=dict)
     removal_hint: str = ""
@@ -106,7 +109,7 @@ class Members:
     @property
     def is_drainable(self) -> bool:
         """Return whether draining a node moves its clients to other nodes."""
-        return self.balanced or bool(self.addresses)
+        return self.balanced or bool(self.addresses or self.drained_by)
 
     def healthy_nodes(self, document: Document) -> frozenset[str]:
         """Return the healthy nodes."""

@@ -53,6 +53,7 @@ class Role:
         disables: The services of packages that the role keeps from starting, with a drop-in named 50-cluster.conf.
             If one is in use, `cluster up` asks, and then stops it.
         conflicts: The services that must not be in use when the role is set up. `cluster up` refuses otherwise.
+        controls: The units that the role's server starts and stops itself. No run stops them.
     """
 
     name: str
@@ -62,6 +63,7 @@ class Role:
     metrics: tuple[str, ...] = ()
     disables: tuple[str, ...] = ()
     conflicts: tuple[str, ...] = ()
+    controls: tuple[str, ...] = ()
 
 
 def no_items(*_: object) -> tuple[()]:
@@ -122,6 +124,8 @@ class Service:
         may_fail: Whether a run continues after this service's stage failed.
         starts_jointly: Whether the nodes decide jointly which of them starts first. If so, the stage can fail when
             it is limited to a single node. Error messages therefore advise repeating the stage on all nodes.
+        applies_together: Whether all roles of the service are applied on all its nodes if one role on one node
+            has changed.
         independent: Whether the stage can run in parallel with other independent stages, on different nodes. Set
             it only for a stage that spends much time waiting, because the extra Ansible processes cost seconds.
     """
@@ -161,6 +165,7 @@ class Service:
     stop_if_removed: tuple[str, ...] = ()
     may_fail: bool = False
     starts_jointly: bool = False
+    applies_together: bool = False
     independent: bool = False
 
 

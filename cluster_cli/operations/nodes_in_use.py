@@ -32,6 +32,7 @@ def refuse_primaries(workspace: Workspace, nodes: Sequence[str], *, removing: bo
     """
     members = cluster_of(workspace.topology).members()
     affected = [group for group in members if group.state and set(nodes) & set(group.nodes)]
+    affected = [group for group in affected if removing or not group.drained_by]
     if not affected:
         return
     document = gather(workspace.topology, workspace.inventory)

@@ -26,6 +26,8 @@ PACKAGES = {
     "base/time_zones": (TIME_ZONES,),
     "blackbox_exporter": ("prometheus-blackbox-exporter",),
     "certificates": ("python3-cryptography",),
+    "corosync": ("corosync",),
+    "corosync/device": ("corosync-qdevice", "openssl"),
     "distance": ("iptables",),
     "doorbell": (PYMYSQL,),
     "etcd": ("etcd-client", "etcd-server"),
@@ -47,7 +49,9 @@ PACKAGES = {
     "nginx": (AUTHORITIES, NGINX, "libnginx-mod-stream"),
     "node_exporter": ("prometheus-node-exporter",),
     "ntp": ("chrony",),
+    "pacemaker": ("pacemaker", "pacemaker-cli-utils", "psmisc", "resource-agents"),
     "prometheus": ("prometheus",),
+    "quorum_device": ("corosync-qnetd", "openssl"),
     "redis": ("{}-sentinel", "{}-server", "{}-tools"),  # for the engines redis and valkey
     "redis/exporter": ("prometheus-redis-exporter",),
     "redis/server": ("{}-server",),

@@ -22,6 +22,8 @@ def describe_effect(module: str, result: Raw) -> str:
         return f"{'restart' if result.get('restart_omitted') else result.get('action')} {args['service']}"
     if module == STOP_MODULE:
         return f"stop {', '.join(args.get('names', ()))}"
+    if args.get("output_as_report"):
+        return "; ".join(result.get("actions", ()))
     return ""
 
 

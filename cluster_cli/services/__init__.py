@@ -21,6 +21,7 @@ from cluster_cli.services.monitoring.grafana import GRAFANA
 from cluster_cli.services.monitoring.service import MONITORING
 from cluster_cli.services.network.service import NETWORK
 from cluster_cli.services.ntp import NTP
+from cluster_cli.services.pacemaker.service import PACEMAKER
 from cluster_cli.services.selinux import SELINUX
 from cluster_cli.services.shares.service import SHARES
 from cluster_cli.services.sites.service import SITES
@@ -47,6 +48,7 @@ SERVICES: tuple[Service, ...] = (
     BACKUP,
     STANDBY,
     APPLICATIONS,
+    PACEMAKER,
     WEB,
     LOAD_BALANCER,
     KEEPALIVED,

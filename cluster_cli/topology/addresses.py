@@ -150,6 +150,7 @@ def assign_addresses(
 ) -> dict[str, IPv4Address]:
     """Return the `fixed` addresses, plus a free address for each other node in `names`, in topology order."""
     virtual = {vip.address for balancer in topology.load_balancers.values() for vip in balancer.virtual_ips}
+    virtual.update(topology.pacemaker.addresses.values() if topology.pacemaker else ())
     taken = {*virtual, *fixed.values(), topology.network.gateway, *topology.network.nameservers}
     offset = FIRST_OFFSET if subnet.num_addresses > 64 else 2  # 1 is the gateway
     free = (subnet[i] for i in range(offset, subnet.num_addresses - 1) if subnet[i] not in taken)

@@ -68,9 +68,10 @@ def restore_originals(request: Mapping[str, Any]) -> None:
     for path in filter(is_replaced, request.get("files") or request["edits"]):
         run("umount", "--lazy", path)  # --lazy works even if a program still has the file open
         os.chmod(path, os.stat(path).st_mode)  # updates the ctime, so that the metrics exporter rereads the file
-    command_output("systemctl", "reset-failed", *request["units"])
-    # Do not wait for the restart, because a database server waits for its group while it starts.
-    run("systemctl", "restart", "--no-block", *request["units"])
+    if request["units"]:
+        command_output("systemctl", "reset-failed", *request["units"])
+        # Do not wait for the restart, because a database server waits for its group while it starts.
+        run("systemctl", "restart", "--no-block", *request["units"])
     restart_readers(request)
 
 

@@ -10,6 +10,7 @@ firewall   loaded rules of the cluster's table, of ufw and of firewalld
 kernel     values of all configured settings
 addresses  hostname, interfaces, addresses and routes, without virtual IPs
 databases  settings, accounts, schemas and members of database servers; data on standby nodes; backup repositories
+pacemaker  Pacemaker's configuration, only on its members
 
 If only the digest `databases` has changed, the next run applies only the database roles again. If any other digest
 has changed, the next run applies all roles, even if no role manages the thing that changed.
@@ -98,6 +99,7 @@ def state_digests(request: Row) -> dict[str, str]:
         "kernel": digest(sysctl_rows()),
         "addresses": digest(network_rows(request["virtual"])),
         "databases": digest([*database_rows(), *data_copy_rows()]),
+        **({"pacemaker": digest(pacemaker_rows())} if shutil.which("cibadmin") else {}),
     }
 
 
@@ -236,6 +238,13 @@ def database_rows() -> Iterator[object]:
             # --force skips unsupported statements
             stdout = command_output(*client, *options, f"--execute={DATABASE_QUERIES}")
             yield [path.name, [line.strip() for line in stdout.splitlines() if COMPARED_LINE.fullmatch(line)]]
+
+
+def pacemaker_rows() -> Iterator[object]:
+    """Yield Pacemaker's configuration, and how often its resources have failed."""
+    configuration, _, status = command_output("cibadmin", "--query", "--timeout=5").partition("<status")
+    yield configuration.partition("<configuration")[2]
+    yield sorted(re.findall(r'name="fail-count-[^>]*', status))
 
 
 def data_copy_rows() -> Iterator[object]:

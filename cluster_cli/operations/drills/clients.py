@@ -50,6 +50,7 @@ class ClientProcess:
         host: The node that runs the clients, or None for this machine.
         is_declared: Whether a service has declared this node for its client. The process then runs as root. It is
             started again if it ends, because the node may get the fault.
+        follows_service: Whether the process is one of several, of which only one reports at a time.
         results: The results, in the order in which they arrived.
         error: Why the process failed, or "" if it did not.
     """
@@ -57,6 +58,7 @@ class ClientProcess:
     clients: Sequence[Settings]
     host: Host | None = None
     is_declared: bool = False
+    follows_service: bool = False
     results: list[Result] = field(default_factory=list)
     error: str = ""
 
@@ -162,7 +164,8 @@ class Clients:
         runs clients has exited.
         """
         for _ in attempts(FIRST_SUCCESS_SECONDS, interval=0.1):
-            if all(len(succeeded(process.results)) == len(process.clients) for process in self.processes):
+            results = ((row, self.results if row.follows_service else row.results) for row in self.processes)
+            if all({client["name"] for client in row.clients} <= succeeded(own) for row, own in results):
                 break
             for process in (process for process in self.processes if process.error):
                 where = process.host.name if process.host else "this machine"
@@ -180,7 +183,8 @@ class Clients:
         spared = Clients([row for row in self.processes if not any(row is other for other in hit)]).names
         for process in hit:
             process.error = ""
-            process.results = [result._replace(is_timed=keep_times) for result in process.results]
+            is_timed = keep_times or process.follows_service
+            process.results = [result._replace(is_timed=is_timed) for result in process.results]
         if not keep_times:
             yield from ((name, "its own node had the fault") for name in self.names if name not in spared)
 

@@ -46,7 +46,8 @@ def client_processes(
         yield ClientProcess(anywhere, clients[0][0].host)
     for control, settings in clients:
         for node in nodes_for(control.client, drill, unhealthy):
-            yield ClientProcess([settings], control.workspace.host(node), is_declared=True)
+            host, follows = control.workspace.host(node), control.client.follows_service
+            yield ClientProcess([settings], host, is_declared=True, follows_service=follows)
 
 
 def nodes_for(client: DrillClient, drill: Drill, unhealthy: Collection[str] = ()) -> list[str]:
@@ -55,6 +56,8 @@ def nodes_for(client: DrillClient, drill: Drill, unhealthy: Collection[str] = ()
     The nodes that get the fault are chosen later, when the clients already run.
     """
     nodes = [node for node in client.nodes if node not in unhealthy] or list(client.nodes)
+    if client.follows_service:
+        return nodes
     if spared := [node for node in nodes if node not in drill.target.nodes]:
         return spared[:1]
     return nodes[: 1 if drill.fault.affects_process else drill.fault.nodes + 1]

@@ -16,6 +16,7 @@ from cluster_cli.operations.rolling.changes import DRAINED, Options
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.operations.upgrade import progress
+from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.node_edits.settings import set_value
 from cluster_cli.render.stages import stages_for
 from cluster_cli.render.workspace import Workspace, short_path
@@ -71,11 +72,12 @@ def release_virtual_ips(workspace: Workspace, nodes: Sequence[str], options: Opt
 
 
 def direct_traffic(workspace: Workspace, options: Options) -> None:
-    """Apply the workspace's topology to the load balancers. Raises ClusterError if that fails.
+    """Apply the workspace's topology to the nodes that place clients and work. Raises ClusterError if that fails.
 
     No other node is contacted. An unreachable load balancer continues with its old settings.
     """
-    if stages := stages_for(set(workspace.inventory.groups()), TRAFFIC_STAGES):
+    others = {group.drained_by for group in cluster_of(workspace.topology).members() if group.drained_by}
+    if stages := stages_for(set(workspace.inventory.groups()), (*TRAFFIC_STAGES, *others)):
         roles = [role for stage in stages for role in stage.roles]
         nodes = dict.fromkeys(host.name for role in roles for host in workspace.inventory.group(role))
         apply_unverified(workspace, options, [stage.name for stage in stages], tuple(nodes))

@@ -13,9 +13,10 @@ from cluster_cli.operations.rolling.traffic import direct_traffic, open_drained_
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.up import VERIFY
 from cluster_cli.operations.upgrade import progress
-from cluster_cli.operations.upgrade.checks import WAIT_STAGE, check_node
+from cluster_cli.operations.upgrade.checks import WAIT_STAGE, check_node, wait_for_node
 from cluster_cli.operations.upgrade.safety import refuse_needed_node
 from cluster_cli.operations.upgrade.writes import services_to_switch_over, switch_over_primaries
+from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_run
 
@@ -84,6 +85,9 @@ def change_node(change: NodeChange, previous_node: str, options: Options, timeli
         previous_node: The node that was changed just before, or "". This function undrains `previous_node`.
     """
     node = change.node
+    if stops_when_drained(Workspace.open(options.cluster), previous_node):  # it may have to take over now
+        undrain_node(previous_node, options, timeline)
+        previous_node = ""
     workspace = open_drained_workspace(options, serving=(node, previous_node))
     try:
         document = gather(workspace.topology, workspace.inventory)
@@ -163,8 +167,16 @@ def undrain_node(node: str, options: Options, timeline: Timeline) -> None:
     workspace = open_drained_workspace(options, serving=(node,))
     if with_nodes_drained(Workspace.open(options.cluster), [node]):
         direct_traffic(workspace, options)
+        if stops_when_drained(workspace, node):
+            with record_run(workspace, "verify", [WAIT_STAGE], arguments={"nodes": [node]}, detail="waits") as run:
+                wait_for_node(run, node)
         timeline.log(node, "serves clients again")
     progress.mark_finished(workspace, node)
+
+
+def stops_when_drained(workspace: Workspace, node: str) -> bool:
+    """Return whether a node has a service that must start again, and perhaps catch up, after a drain."""
+    return any(group.drained_by and node in group.nodes for group in cluster_of(workspace.topology).members())
 
 
 def is_temporarily_drained(workspace: Workspace, normal: Workspace, node: str) -> bool:

@@ -24,13 +24,18 @@ def check_node(run: Run, node: str) -> None:
 
     Raises ClusterError if a service is not healthy, and KeyboardInterrupt if the verification was interrupted.
     """
-    with run.stage(WAIT_STAGE, f"Wait until all services on {node} are healthy"):
-        wait_until_healthy(run, node)
+    wait_for_node(run, node)
     outcome = Outcome(verified=verify_run(run, [node]))
     if outcome.code == Exit.INTERRUPTED:
         raise KeyboardInterrupt
     if failures := collect_errors(outcome, run.folder, short_path(run.workspace)):
         raise failures[0]
+
+
+def wait_for_node(run: Run, node: str) -> None:
+    """Run the stage that waits until all services on the node are healthy."""
+    with run.stage(WAIT_STAGE, f"Wait until all services on {node} are healthy"):
+        wait_until_healthy(run, node)
 
 
 def wait_until_healthy(run: Run, node: str, seconds: float = TIMEOUT_SECONDS) -> None:

@@ -61,7 +61,8 @@ def unhealthy_reasons(topology: Topology, document: Document, node: str) -> Iter
         yield f"{', '.join(stopped)} must be running" if row["reachable"] else "it does not answer"
     for group in cluster_of(topology).members():
         # skip load-balanced services: the node is still drained, so it cannot be serving them yet
-        if node in group.nodes and group.needed and not group.balanced:
+        is_drained = group.balanced or (group.drained_by and document["nodes"][node]["drained"])
+        if node in group.nodes and group.needed and not is_drained:
             if not group.is_healthy(document, node):
                 yield f"it does not serve {group.title} yet"
             elif group.backlog(document):

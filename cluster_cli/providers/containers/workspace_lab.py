@@ -39,7 +39,7 @@ def lab_nodes(topology: Topology) -> list[LabNode]:
     mariadb_suites = suites_with_mariadb(topology)
     virtual_ip_nodes = {
         node for balancer in topology.load_balancers.values() if balancer.virtual_ips for node in balancer.nodes
-    }
+    } | {*(topology.pacemaker.nodes if topology.pacemaker else ())}
     return [
         LabNode(
             name,

@@ -7,6 +7,7 @@ from typing import Any
 from cluster_cli.contract.host import Host
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.stages import STAGES
+from cluster_cli.services import SERVICES
 from cluster_cli.topology.databases import Database
 
 MAX_RECORD_AGE_SECONDS = 86400  # after a day, all roles are reapplied, to renew certificates and detect updates
@@ -78,8 +79,10 @@ def extend_to_all_members(
     """Return the roles to apply, by node.
 
     If any node of a database needs a database role applied, the database roles are applied on all nodes of that
-    database.
+    database. The same holds for the roles of a service that declares `applies_together`.
     """
+    changed = {role for names in roles.values() for role in names}
+    joint = {role for item in SERVICES if item.applies_together and changed & {*item.roles} for role in item.roles}
     affected = [
         database
         for database in databases
@@ -90,7 +93,7 @@ def extend_to_all_members(
         host.name: tuple(
             role
             for role in host.groups
-            if role in roles[host.name] or (host.name in members and role in DATABASE_ROLES)
+            if role in roles[host.name] or role in joint or (host.name in members and role in DATABASE_ROLES)
         )
         for host in hosts
         if host.name in roles

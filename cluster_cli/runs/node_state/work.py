@@ -61,6 +61,7 @@ def build_state_request(topology: Topology, node: str, **extra: object) -> str:
         for balancer in topology.load_balancers.values()
         for virtual_ip in balancer.virtual_ips
     ]
+    virtual += map(str, topology.pacemaker.addresses.values() if topology.pacemaker else ())
     trees = [WEB_ROOT] if any(node in web.nodes for web in topology.web.values()) else []
     database = platform_of(topology, node).names.package_database
     return json.dumps({"virtual": virtual, "trees": trees, "package_database": database, **extra})

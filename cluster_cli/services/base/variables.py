@@ -93,6 +93,7 @@ def allowed_units(topology: Topology, node: str, roles: Sequence[Role]) -> list[
     """
     names = {role.name for role in roles}
     allowed = {*units(roles), *(["cluster-backup.target"] if "backup" in names else [])}
+    allowed |= {unit for role in roles for unit in role.controls}
     # A node that was removed from a coordination service must keep voting until a new member replaces it. The
     # units of all coordination services are therefore allowed on every node.
     allowed |= {f"cluster-{service.engine}@{name}" for name, service in topology.coordination.items()}

@@ -2,6 +2,7 @@
 """Run a short Python program in the process of this module."""
 
 import io
+import json
 import sys
 import traceback
 from contextlib import redirect_stderr, redirect_stdout
@@ -18,12 +19,18 @@ description:
   - With Mitogen, later tasks run in the same process. So the program must not change the state of the process,
     such as its user, signal handlers or umask. It must also capture the output of the commands that it starts.
   - The program also runs in check mode. Its arguments must then tell it to change nothing.
-  - The module never reports a change by itself. Use C(changed_when) for that.
+  - The module never reports a change by itself. Use C(changed_when) or C(output_as_report) for that.
 options:
   source: {description: 'The source, usually from the lookup C(cluster.core.program).', type: str, required: true}
   arguments: {description: The command-line arguments., type: list, elements: str, default: []}
   output_as_diff:
     description: Whether to show the output as the task's diff. Use it if the program prints what it changes.
+    type: bool
+    default: false
+  output_as_report:
+    description:
+      - Whether the output is JSON with C(actions), a list of what happens to services, and C(diff), a text.
+      - The task has changed something if either is not empty. C(cluster plan) shows both.
     type: bool
     default: false
 author: the cluster maintainers
@@ -78,6 +85,7 @@ def main() -> None:
             "source": {"type": "str", "required": True},
             "arguments": {"type": "list", "elements": "str", "default": []},
             "output_as_diff": {"type": "bool", "default": False},
+            "output_as_report": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
@@ -85,6 +93,10 @@ def main() -> None:
     code, output, errors = run(module.params.pop("source"), module.params["arguments"])
     if code:
         module.fail_json(msg=f"the program exited with code {code}", rc=code, stdout=output, stderr=errors)
+    if module.params["output_as_report"]:
+        report = json.loads(output)
+        text = "\n".join(filter(None, [*report["actions"], report["diff"]]))
+        module.exit_json(changed=bool(text), stdout=output, actions=report["actions"], diff={"prepared": text})
     diff = {"prepared": output} if module.params["output_as_diff"] else {}
     module.exit_json(changed=False, rc=code, stdout=output, stderr=errors, diff=diff)
 

@@ -1,0 +1,161 @@
+"""Declare Pacemaker: Corosync and its quorum device, the fence devices, and the user's resources."""
+
+import secrets
+from collections.abc import Iterator
+
+from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.declarations import Listener, SecretDeclaration
+from cluster_cli.contract.picture import CLIENTS, Group, Layer, Link, holder_line, node_line
+from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
+from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.services.pacemaker import corosync
+from cluster_cli.services.pacemaker.alerts import METRIC, alerts
+from cluster_cli.services.pacemaker.cib_xml import render
+from cluster_cli.services.pacemaker.configuration import (
+    OPERATION_DEFAULTS,
+    RESOURCE_DEFAULTS,
+    agents_on,
+    configuration,
+    units_on,
+)
+from cluster_cli.services.pacemaker.members import drills, members
+from cluster_cli.services.pacemaker.rules import RULES
+from cluster_cli.services.pacemaker.status import GROUPS, STATUS
+from cluster_cli.topology.cache import cached_per_topology
+from cluster_cli.topology.fields import SECOND
+from cluster_cli.topology.model import Topology
+from cluster_cli.topology.sources import client_sources, node_sources
+
+REPORTER = "cluster-pacemaker-metrics"
+KEY_BYTES = 192  # Corosync wants at least 128
+
+
+@cached_per_topology
+def shared_vars(topology: Topology) -> dict[str, object]:
+    """Return the variables of the role `pacemaker` that are the same on all members."""
+    pacemaker = topology.pacemaker
+    assert pacemaker
+    part = configuration(topology)
+    defaults = {**RESOURCE_DEFAULTS, **pacemaker.resource_defaults}
+    return {
+        "pacemaker_members": list(pacemaker.nodes),
+        "pacemaker_standby": [node for node in pacemaker.nodes if topology.nodes[node].drained],
+        "pacemaker_configuration": render(part, defaults, {**OPERATION_DEFAULTS, **pacemaker.operation_defaults}),
+        "pacemaker_secrets": [
+            {"resource": row.id, "parameter": name, "secret": secret}
+            for row in part.primitives
+            for name, secret in row.secrets.items()
+        ],
+        "pacemaker_ports": [
+            [str(group.address), port]
+            for group in pacemaker.groups.values()
+            for port in group.ports
+            if group.address and "target-role" not in group.meta
+        ],
+        "pacemaker_metrics_seconds": topology.monitoring.interval // SECOND if topology.monitoring else 0,
+    }
+
+
+def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
+    """Yield the roles of a member or of the quorum device."""
+    topology, pacemaker = cluster.topology, cluster.topology.pacemaker
+    if pacemaker and node == pacemaker.quorum_device:
+        unit = ("corosync-qnetd",)
+        yield Role("quorum_device", corosync.device_vars(topology, node), ("quorum_device",), unit, conflicts=unit)
+    if not pacemaker or node not in pacemaker.nodes:
+        return
+    device = ["corosync-qdevice"] if pacemaker.quorum_device else []
+    yield Role(
+        "corosync",
+        corosync.corosync_vars(topology, pacemaker),
+        ("corosync", *(["corosync/device"] if device else [])),
+        ("corosync", *device),
+        conflicts=("corosync",),
+    )
+    part = configuration(topology)
+    yield Role(
+        "pacemaker",
+        {**shared_vars(topology), "pacemaker_agents": agents_on(part, node)},
+        ("pacemaker",),
+        ("pacemaker", *([REPORTER] if topology.monitoring else [])),
+        (f"/run/{REPORTER}/pacemaker.prom",) if topology.monitoring else (),
+        conflicts=("pacemaker", *units_on(part, node)),
+        controls=units_on(part, node),
+    )
+
+
+def listeners(topology: Topology) -> Iterator[Listener]:
+    """Yield Corosync's ports, and those of the groups. The members may connect too, to verify a group."""
+    if pacemaker := topology.pacemaker:
+        yield from corosync.listeners(topology, pacemaker)
+        own = (*node_sources(topology, pacemaker.nodes), *node_sources(topology, pacemaker.nodes, "service"))
+        sources = (*client_sources(topology), *own)
+        for name, group in pacemaker.groups.items():
+            path = ("pacemaker", "groups", name, "ports")
+            for node in pacemaker.nodes_of(group):
+                for port in group.ports:
+                    yield Listener(path, node, port, f"group {name}", "", sources, destination=group.address)
+
+
+def picture(topology: Topology) -> Iterator[Group | Link]:
+    """Yield the cluster, and each group with its address."""
+    if not (pacemaker := topology.pacemaker):
+        return
+    duties = {pacemaker.quorum_device: "quorum device"} if pacemaker.quorum_device else {}
+    lines = (node_line("members", f"{METRIC}_quorum", pacemaker.nodes, "voting", "no quorum"),)
+    yield Group(("pacemaker",), "Pacemaker", Layer.DATA, pacemaker.voters, "Corosync", duties=duties, lines=lines)
+    for name, group in pacemaker.moving_groups.items():
+        path, nodes = ("pacemaker", "groups", name), pacemaker.nodes_of(group)
+        line = holder_line("runs on", f'{METRIC}_resource_here{{resource="{name}"}}', nodes)
+        addresses = (str(group.address),) if group.address else ()
+        yield Group(
+            path, f"Group · {name}", Layer.APPLICATIONS, nodes, group.service or "", addresses, lines=(line,)
+        )
+        yield Link(path, ("pacemaker",))
+        if group.address:
+            yield Link(CLIENTS, path)
+
+
+def refuse_vanishing_members(topology: Topology, answers: NodeOutputs, _: ValidSecrets) -> None:
+    """Raise ClusterError if a running member is not in the topology. The others would have to fence it."""
+    running = {member for reply in answers.values() for member in reply["members"]}
+    if unknown := sorted(running - topology.nodes.keys()):
+        raise ClusterError(
+            f"{unknown[0]} is no longer in the topology, but is still a running member of Pacemaker",
+            why="the other members could neither reach nor fence it, and would not take over its resources",
+            hint=f"put it back, then: cluster node remove {unknown[0]}",
+        )
+
+
+PACEMAKER = Service(
+    name="pacemaker",
+    title="Set up Pacemaker",
+    roles=("quorum_device", "corosync", "pacemaker"),
+    on_node=on_node,
+    rules=RULES,
+    members=members,
+    listeners=listeners,
+    certificates=corosync.certificates,
+    secrets=(
+        SecretDeclaration(
+            corosync.KEY,
+            "the key with which Corosync encrypts and signs its traffic",
+            lambda: secrets.token_urlsafe(KEY_BYTES),
+            lambda topology: [corosync.KEY] if topology.pacemaker else [],
+            stages=("pacemaker",),
+            why_not_rotatable="Corosync accepts only one key, so a member with the other one would be fenced",
+            leak_hint="only the members' addresses pass the firewall; to replace it, see docs/how-to/pacemaker.md",
+        ),
+    ),
+    alerts=alerts,
+    drills=drills,
+    status=(STATUS, GROUPS),
+    picture=picture,
+    precheck=Precheck("pacemaker.members", lambda *_: (), refuse_vanishing_members),
+    needs=("certificates", "shares"),
+    data_advice={"pacemaker": "To keep its resources, save `cibadmin --query`, and describe them in the topology"},
+    waits_for_peers=("corosync-qdevice",),
+    stop_if_removed=(REPORTER, "pacemaker", "corosync-qdevice", "corosync", "corosync-qnetd"),
+    starts_jointly=True,
+    applies_together=True,
+)

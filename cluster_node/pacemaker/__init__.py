@@ -1,0 +1,1 @@
+"""Configure and observe Pacemaker and Corosync with their own tools."""

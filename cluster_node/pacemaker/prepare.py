@@ -1,0 +1,61 @@
+"""Prepare this member for a change. Usage: prepare STEP JSON
+
+look AGENTS     list the units of these agents that start at boot
+change AGENTS   check that the agents exist, and disable those units
+links MEMBERS   tell whether Corosync can reload a configuration with these members
+"""
+
+import json
+import os
+from functools import partial
+
+from cluster_node.base.commands import command_output, run, systemctl
+from cluster_node.base.errors import RefusedError
+from cluster_node.base.steps import run_step
+from cluster_node.pacemaker.state import Row, listed_nodes, parse_keys
+
+AGENTS = "/usr/lib/ocf/resource.d"
+
+
+def prepare(text: str, *, changing: bool) -> Row:
+    """Check the agents, and keep their units from starting at boot, which would run them on two nodes."""
+    disabled = []
+    for agent in json.loads(text):
+        kind, *names = agent.split(":")
+        if kind == "ocf":
+            exists = os.access(os.path.join(AGENTS, *names), os.X_OK)
+        else:
+            exists = systemctl("show", "--property=LoadState", "--value", names[0]).stdout.strip() == "loaded"
+            if systemctl("is-enabled", names[0]).stdout.strip() == "enabled":
+                disabled.append(names[0])
+        if changing and not exists:
+            raise RefusedError(
+                f"this node lacks {agent}. Add its package to `system.packages`, or install it with a playbook "
+                "that has `before: pacemaker`"
+            )
+    if changing and disabled:
+        run("systemctl", "disable", *disabled)
+    return {"disabled": disabled}
+
+
+def compare_links(text: str) -> Row:
+    """Return whether Corosync can reload. It refuses another address for a link that it uses."""
+    running = listed_nodes(parse_keys(command_output("corosync-cmapctl", "nodelist.", seconds=10)))
+    same = all(
+        running.get(str(member["id"]), {}).get(f"ring{link}_addr", address) == address
+        for member in json.loads(text)
+        for link, address in member["addresses"].items()
+    )
+    return {"reloadable": same}
+
+
+def main() -> None:
+    """Execute the step that the command line names."""
+    run_step(
+        __doc__,
+        {
+            "look": partial(prepare, changing=False),
+            "change": partial(prepare, changing=True),
+            "links": compare_links,
+        },
+    )

@@ -1,0 +1,21 @@
+---
+- name: Set up Pacemaker, its quorum device
+  hosts: "{{ 'cluster_role_quorum_device' if 'cluster_role_quorum_device' in groups else 'quorum_device' }}"
+  gather_facts: true
+  become: true
+  roles:
+    - role: quorum_device
+
+- name: Set up Pacemaker, its links
+  hosts: "{{ 'cluster_role_corosync' if 'cluster_role_corosync' in groups else 'corosync' }}"
+  gather_facts: true
+  become: true
+  roles:
+    - role: corosync
+
+- name: Set up Pacemaker, its resources
+  hosts: "{{ 'cluster_role_pacemaker' if 'cluster_role_pacemaker' in groups else 'pacemaker' }}"
+  gather_facts: true
+  become: true
+  roles:
+    - role: pacemaker

@@ -1,0 +1,2 @@
+---
+__corosync_program: /usr/local/lib/cluster/pacemaker
