@@ -4,12 +4,13 @@ To add a distribution, derive its record from a related one with `dataclasses.re
 Ansible's lookups import this package, so it must not import pydantic.
 """
 
-from cluster_cli.platforms.debian import DEBIAN_12, DEBIAN_13, DEBIAN_UNSTABLE
+from cluster_cli.platforms.debian import CONTROLLER_PACKAGE, DEBIAN_12, DEBIAN_13, DEBIAN_UNSTABLE
 from cluster_cli.platforms.el import EL_9, EL_10
 from cluster_cli.platforms.record import Platform
 from cluster_cli.platforms.ubuntu import UBUNTU_24, UBUNTU_26
 
 __all__ = [
+    "CONTROLLER_PACKAGE",
     "DEFAULT_PLATFORM",
     "PLATFORMS",
     "PYTHON_FOLDER",

@@ -11,6 +11,7 @@ MARIADB = (MARIADB_BACKUP, "mariadb-client", "mariadb-server")
 MYSQL = ("mysql-client", "mysql-server", PYMYSQL)
 RSYSLOG = ("logrotate", "rsyslog", "rsyslog-relp")
 AUTHORITIES, NFTABLES, NGINX, RESTIC = "ca-certificates", "nftables", "nginx-light", "restic"
+CONTROLLER_PACKAGE = "openipmi"  # has ipmi_sim, which the control machine runs for a lab
 SUDO, UPDATES = "sudo", "unattended-upgrades"
 
 PACKAGES = {
@@ -31,6 +32,8 @@ PACKAGES = {
     "distance": ("iptables",),
     "doorbell": (PYMYSQL,),
     "etcd": ("etcd-client", "etcd-server"),
+    "fencing/agent": ("fence-agents-{}",),  # for each agent, with "-" in place of "_"
+    "fencing/sbd": ("fence-agents-sbd", "sbd"),
     "firewall": (NFTABLES,),
     "galera": ("galera-4", *MARIADB, SOCAT, TIME_ZONES),
     "garbd": ("galera-arbitrator-4",),

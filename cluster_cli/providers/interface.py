@@ -135,6 +135,12 @@ class Provider(ABC):
         """Start a node that is off, and wait until it has booted."""
         raise NotImplementedError
 
+    # With the trait `emulates_controllers`:
+
+    def set_controllers(self, *, reachable: bool) -> None:
+        """Make all controllers unreachable, so that fencing fails, or bring them back as `create` does."""
+        raise NotImplementedError
+
     # With the trait `builds_images`:
 
     def build_images(self, nodes: Sequence[str], release: str | None) -> None:

@@ -27,6 +27,7 @@ class Traits:
         shares_kernel: Returns whether a node uses the kernel of the control machine, and so its clock and disk.
         chooses_kernels: A node can have its own kernel, with `kernel: own` or because a service needs one.
         has_power_switch: The provider can cut a node's power, and start the node again.
+        emulates_controllers: The provider emulates an IPMI controller for each node that Pacemaker may fence.
         assigns_addresses: A node without an address in the topology gets a free one of the subnet.
         creates_networks: The provider creates IPv4 networks and the nodes' interfaces. The control machine is the
             gateway, with the first address of each network.
@@ -47,6 +48,7 @@ class Traits:
     shares_kernel: Callable[["Topology", str], bool] = lambda _topology, _node: False
     chooses_kernels: bool = False
     has_power_switch: bool = False
+    emulates_controllers: bool = False
     assigns_addresses: bool = False
     creates_networks: bool = False
     sets_up_ssh: bool = False
@@ -71,6 +73,7 @@ CONTAINERS = Traits(
     shares_kernel=is_plain_container,
     chooses_kernels=True,
     has_power_switch=True,
+    emulates_controllers=True,
     assigns_addresses=True,
     creates_networks=True,
     sets_up_ssh=True,

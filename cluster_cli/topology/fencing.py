@@ -26,7 +26,7 @@ DevicePath = Annotated[
     str, TextFormat(r"/dev/[A-Za-z0-9_./:+@-]+", "a device", "such as /dev/watchdog or /dev/disk/by-id/wwn-0x60")
 ]
 FenceDelay = Annotated[int, DurationRange("0s", "2m"), PlainSerializer(duration_text)]
-WatchdogTimeout = Annotated[int, DurationRange("3s", "5m"), PlainSerializer(duration_text)]
+WatchdogTimeout = Annotated[int, DurationRange("3s", "2m"), PlainSerializer(duration_text)]
 Level = Annotated[tuple[Name, ...], Field(min_length=1)]
 
 
@@ -49,8 +49,8 @@ class Controllers(Model):
 
     nodes: dict[NodeName, Controller] = Field(
         default={},
-        description="The controller of each node. A lab ignores these, and emulates an IPMI controller for "
-        "every member.",
+        description="The controller of each node. A lab ignores all fields of `ipmi`, and emulates a controller "
+        "for every member.",
     )
     user: Login | None = Field(default=None, description="User of the controllers.")
     password: SecretName | None = Field(default=None, description="Name of the secret with the user's password.")

@@ -15,6 +15,7 @@ from cluster_cli.platforms import PLATFORMS
 from cluster_cli.providers.containers import command, image, network, plan
 from cluster_cli.providers.containers.archive import tar_archive
 from cluster_cli.providers.containers.command import ProcessResult
+from cluster_cli.providers.containers.controllers import processes as controllers
 from cluster_cli.providers.containers.engine import Container, Engine, NetworkAddresses, sudo_prefix
 from cluster_cli.providers.containers.guests import changes
 from cluster_cli.providers.containers.guests import container as guests
@@ -170,6 +171,7 @@ class Lab:
         containers = self._existing_containers()
         foreign = plan.foreign_containers(containers.values(), self.topology_path)
         plan.refuse_foreign(self.name, foreign, include_stopped=True)
+        controllers.stop(self.name)
         for name in sorted(containers):
             notify(name, "removing")
         removed = sorted(container.name for container in containers.values())
@@ -181,6 +183,7 @@ class Lab:
 
         The nodes stop at the same time, so that none of them takes over the work of another.
         """
+        controllers.stop(self.name)  # or else fencing could start a node again
         containers = self._existing_containers()
         running = sorted(name for name, container in containers.items() if container.running)
 

@@ -3,8 +3,9 @@
 from collections.abc import Iterator
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.platforms import install_hint
+from cluster_cli.platforms import CONTROLLER_PACKAGE, install_hint
 from cluster_cli.providers.containers import host
+from cluster_cli.providers.containers.controllers.processes import PROGRAM
 from cluster_cli.providers.containers.engine import Engine
 from cluster_cli.providers.containers.engine_differences import DIALECTS, Dialect
 from cluster_cli.providers.containers.guests.container import has_kvm, host_obstacle
@@ -28,6 +29,7 @@ def run_checks(engine_name: str) -> list[Check]:
         _check_disk(dialect),
         _check_builder(),
         _check_guests(),
+        _check_controllers(),
     ]
 
 
@@ -95,6 +97,14 @@ def _check_guests() -> Check:
         return Check("own kernels", "warn", f"no node can have its own kernel: {obstacle.why}", obstacle.hint)
     slow = "no KVM, so such nodes run in user-mode-linux or in QEMU's slow emulation"
     return Check("own kernels", "ok", "such nodes run in QEMU with KVM" if has_kvm() else slow)
+
+
+def _check_controllers() -> Check:
+    if host.program_path(PROGRAM):
+        return Check(PROGRAM, "ok", "emulates management controllers for fencing")
+    return Check(
+        PROGRAM, "warn", "missing; needed only for a lab with Pacemaker", install_hint(CONTROLLER_PACKAGE)
+    )
 
 
 def _check_builder() -> Check:

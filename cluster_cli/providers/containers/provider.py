@@ -4,6 +4,7 @@ from collections.abc import Collection, Mapping, Sequence
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.providers.containers import cuts, probe, workspace_lab
+from cluster_cli.providers.containers.controllers import processes, wanted
 from cluster_cli.providers.interface import Check, Machine, Notify, Provider
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.base import DEFAULT_USER
@@ -26,7 +27,11 @@ class Containers(Provider):
     def create(self, authorized_key: str, notify: Notify, *, may_delete: bool) -> dict[str, Machine]:
         topology = self.workspace.topology
         nodes, user = workspace_lab.lab_nodes(topology), topology.ssh.user or DEFAULT_USER
-        return self.lab.up(nodes, user, authorized_key, notify, may_delete=may_delete)
+        wanted.check_program(self.workspace)
+        machines = self.lab.up(nodes, user, authorized_key, notify, may_delete=may_delete)
+        for node in wanted.start_controllers(self.lab, self.workspace):
+            notify(node, "started its management controller")
+        return machines
 
     def run(self, node: str, argv: Sequence[str]) -> Outcome:
         result = self.lab.exec(node, argv)
@@ -46,6 +51,12 @@ class Containers(Provider):
 
     def power_on(self, node: str) -> None:
         self.lab.start(node)
+
+    def set_controllers(self, *, reachable: bool) -> None:
+        if reachable:
+            wanted.start_controllers(self.lab, self.workspace)
+        else:
+            processes.stop(self.lab.name)
 
     def build_images(self, nodes: Sequence[str], release: str | None) -> None:
         workspace_lab.build_images(self.lab, self.workspace.topology, nodes, release)

@@ -1,0 +1,1 @@
+"""The emulated management controllers of a lab, through which its nodes fence each other."""

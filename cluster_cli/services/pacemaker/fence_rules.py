@@ -1,0 +1,164 @@
+"""The validation rules of fencing."""
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping
+
+from cluster_cli.services.pacemaker.fence_devices import IPMI, REDFISH, SBD, devices, fencing_of, sbd_seconds
+from cluster_cli.topology.fencing import Controllers
+from cluster_cli.topology.fields import SECOND
+from cluster_cli.topology.model import Topology
+from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
+
+PATH = ("pacemaker", "fencing")
+SECRET_PARAMETER = re.compile(r"(.*_)?(password|passwd|secret|secret_key|token|api_?key|community|kg)")
+REFUSED_OPTIONS = {
+    **dict.fromkeys(("verbose", "verbose_level"), "it would write passwords to the logs"),
+    **dict.fromkeys(("action", "pcmk_reboot_action"), "set `action` in `fencing`"),
+    **dict.fromkeys(("pcmk_host_list", "pcmk_host_map", "pcmk_host_check"), "set `nodes` or `plugs`"),
+    **dict.fromkeys(("plug", "port"), "set `plugs`; a network port is `ipport`"),
+}
+SYNC_TOKENS = 4  # Corosync waits this many times `token` for the quorum device (`sync_timeout`)
+
+
+def rules(topology: Topology) -> Iterator[Problem]:
+    """Yield the problems of the section `fencing`."""
+    if topology.pacemaker:
+        for rule in (check_members, check_controllers, check_agents, check_names, check_levels, check_sbd):
+            yield from rule(topology)
+
+
+def check_members(topology: Topology) -> Iterator[Problem]:
+    """Check that every member can be fenced."""
+    members, _ = fencing_of(topology)
+    covered = {node for device in devices(topology) for node in device.plugs}
+    if lacking := [node for node in members if node not in covered]:
+        is_lab = topology.traits.emulates_controllers
+        yield Problem(
+            PATH,
+            f"no device can fence {', '.join(lacking)}; without fencing, a resource could run on two nodes",
+            "write `fencing: {ipmi: {}}`"
+            if is_lab
+            else "list each member in `ipmi`, `redfish` or `agents`; or use `sbd`",
+        )
+
+
+def check_controllers(topology: Topology) -> Iterator[Problem]:
+    """Check the sections `ipmi` and `redfish`."""
+    members, fencing = fencing_of(topology)
+    if topology.traits.emulates_controllers:
+        if fencing.redfish:
+            yield Problem((*PATH, REDFISH), "a lab emulates only IPMI controllers", "write `ipmi: {}` instead")
+        return
+    for name, section in ((IPMI, fencing.ipmi), (REDFISH, fencing.redfish)):
+        if section:
+            yield from controller_problems((*PATH, name), section, members)
+
+
+def controller_problems(path: FieldPath, section: Controllers, members: tuple[str, ...]) -> Iterator[Problem]:
+    """Yield the problems of real controllers."""
+    if not section.nodes:
+        yield Problem(path, "has no controllers", "list them, as in `nodes: {node1: {address: 192.0.2.101}}`")
+    for key, hint in (("user", "such as `user: fence`"), ("password", "name a secret, as in `password: bmc`")):
+        if not getattr(section, key) and any(not getattr(own, key) for own in section.nodes.values()):
+            yield Problem(path, f"needs `{key}`", hint)
+    yield from option_problems((*path, "options"), section.options, "set `password`, or use `agents`")
+    seen: dict[object, str] = {}
+    for node, own in section.nodes.items():
+        yield from member_problems((*path, "nodes", node), node, members)
+        yield from option_problems((*path, "nodes", node, "options"), own.options, "set `password`")
+        first = seen.setdefault((own.address, own.port, *sorted(own.options.items())), node)
+        if first != node:
+            message = f"is also the controller of {first}, so the wrong node would lose power"
+            yield Problem((*path, "nodes", node, "address"), message, "give each node its own controller")
+
+
+def check_agents(topology: Topology) -> Iterator[Problem]:
+    """Check the entries of `agents`."""
+    members, fencing = fencing_of(topology)
+    for name, agent in fencing.agents.items():
+        path = (*PATH, "agents", name)
+        if agent.agent in ("fence_sbd", "fence_watchdog"):
+            yield Problem((*path, "agent"), "needs the daemon sbd", "use `sbd` in `fencing` instead")
+        yield from option_problems((*path, "options"), agent.options, "name a secret in `secrets` instead")
+        for index, node in enumerate(agent.nodes):
+            yield from member_problems((*path, "nodes", index), node, members)
+        seen: dict[str, str] = {}
+        for node, plug in agent.plugs.items():
+            yield from member_problems((*path, "plugs", node), node, members)
+            if agent.nodes and node not in agent.nodes:
+                yield Problem((*path, "plugs", node), f"{node} is not in the device's `nodes`", "add it there")
+            if (first := seen.setdefault(plug, node)) != node:
+                yield Problem((*path, "plugs", node), f"is also the plug of {first}", "give each node its own")
+
+
+def member_problems(path: FieldPath, node: str, members: tuple[str, ...]) -> Iterator[Problem]:
+    """Yield a problem if a device lists a node that is no member."""
+    if node not in members:
+        yield Problem(path, f"{node} is not in pacemaker.nodes", "only members are fenced; remove it here")
+
+
+def option_problems(path: FieldPath, options: Mapping[str, object], secret_hint: str) -> Iterator[Problem]:
+    """Yield a problem for each option that is a secret, or that other fields decide."""
+    for name in options:
+        if SECRET_PARAMETER.fullmatch(name):
+            yield Problem((*path, name), "a secret must not stand in the topology", secret_hint)
+        elif name in REFUSED_OPTIONS:
+            yield Problem((*path, name), "cannot be set here", REFUSED_OPTIONS[name])
+
+
+def check_names(topology: Topology) -> Iterator[Problem]:
+    """Check that the devices' names and IDs are unique."""
+    assert topology.pacemaker
+    pacemaker, ids = topology.pacemaker, Counter(device.id for device in devices(topology))
+    for name in pacemaker.fencing.agents:
+        if name in (IPMI, REDFISH, SBD) or ids[f"fence-{name}"] > 1:
+            yield Problem((*PATH, "agents", name), "this name is reserved for a built-in device", "rename it")
+    for section, names in (("resources", pacemaker.resources), ("groups", pacemaker.groups)):
+        for name in (name for name in names if name in ids):
+            yield Problem(("pacemaker", section, name), "a fence device has this name", "rename it")
+
+
+def check_levels(topology: Topology) -> Iterator[Problem]:
+    """Check that `levels` orders all devices, if a node has several."""
+    (members, fencing), found, path = fencing_of(topology), devices(topology), (*PATH, "levels")
+    names = list(dict.fromkeys(device.name for device in found))
+    listed = [name for level in fencing.levels for name in level]
+    for index, level in enumerate(fencing.levels):
+        for name in (name for name in level if name not in names):
+            yield Problem((*path, index), f'there is no device "{name}"', did_you_mean(name, names))
+    if listed and (unused := [name for name in names if name not in listed]):
+        yield Problem(path, f"Pacemaker would never use {', '.join(unused)}", "add every device to a level")
+    several = [node for node in members if sum(node in device.plugs for device in found) > 1]
+    if several and not listed:
+        yield Problem(
+            PATH,
+            f"{several[0]} has several devices, but there are no `levels`",
+            f"to try one after the other: `levels: [{', '.join(f'[{name}]' for name in names)}]`; "
+            "devices that must all succeed, such as two power supplies, share a level",
+        )
+    if fencing.sbd and not fencing.sbd.disks and SBD in listed[:-1]:
+        yield Problem(path, "sbd without disks only waits, so no device after it is tried", "list it last")
+
+
+def check_sbd(topology: Topology) -> Iterator[Problem]:
+    """Check sbd's disks and timeout."""
+    assert topology.pacemaker
+    sbd, path = topology.pacemaker.fencing.sbd, (*PATH, SBD)
+    if not sbd:
+        return
+    if len(set(sbd.disks)) < len(sbd.disks):
+        yield Problem((*path, "disks"), "lists a disk twice", "list each once")
+    for index, disk in enumerate(sbd.disks):
+        if re.fullmatch(r"/dev/(sd|vd|xvd|nvme|dm-)[a-z0-9]+", disk):
+            message = "this name can mean another disk on another node, or after a reboot"
+            yield Problem((*path, "disks", index), message, "use its name in /dev/disk/by-id")
+        elif topology.traits.chooses_kernels and disk.startswith("/dev/disk/by-id/lab-"):
+            yield Problem((*path, "disks", index), "a lab's nodes do not share their disks", "remove `disks`")
+    needed = SYNC_TOKENS * topology.pacemaker.token // SECOND + 3
+    if topology.pacemaker.quorum_device and not sbd.disks and sbd_seconds(sbd) < needed:
+        yield Problem(
+            path,
+            "the watchdog would reset healthy nodes while Corosync waits for the quorum device",
+            f"set `timeout: {needed}s`, or add `disks`",
+        )

@@ -1,0 +1,154 @@
+"""Declare the fencing of Pacemaker's members: its part of the CIB, the role `fencing`, and the lab's secret."""
+
+from collections.abc import Iterator
+from secrets import token_hex
+
+from cluster_cli.contract.declarations import SecretDeclaration
+from cluster_cli.contract.kernels import KernelNeed
+from cluster_cli.contract.service import Cluster, Role
+from cluster_cli.services.pacemaker.fence_devices import (
+    IPMI_AGENTS,
+    LAB_SECRET,
+    SBD,
+    WATCHDOG,
+    Device,
+    devices,
+    fencing_of,
+    lab_controllers,
+    sbd_seconds,
+)
+from cluster_cli.services.pacemaker.fence_rules import rules
+from cluster_cli.services.pacemaker.parts import Level, Location, Part, Primitive
+from cluster_cli.topology.fencing import Fencing, Sbd
+from cluster_cli.topology.model import Topology
+
+__all__ = ["RESTART_FILES", "SECRETS", "kernels", "on_node", "part", "rules"]
+
+RESTART_FILES = ("/etc/default/sbd",)  # sbd starts and stops only with Corosync
+UNFENCING_AGENTS = ("fence_scsi", "fence_mpath")  # they lock a node out of a disk until it is let in again
+MONITOR = {"name": "monitor", "interval": "60s", "timeout": "60s"}
+ATTEMPTS = 1000  # after Pacemaker's default of 10, a controller that returns would be ignored for 15 minutes
+SECRETS = (
+    SecretDeclaration(
+        LAB_SECRET,
+        "the password of the lab's emulated management controllers",
+        lambda: token_hex(8),  # ipmi_sim takes 16 characters
+        lambda topology: [LAB_SECRET] if lab_controllers(topology) else [],
+        stages=("pacemaker",),
+        why_not_rotatable="a controller has only one password",
+        leak_hint="it switches only the nodes of this lab; for a new one, create the lab again in a new directory",
+    ),
+)
+
+
+def part(topology: Topology) -> Part:
+    """Return the fence devices, where they are monitored, their levels, and the properties of fencing."""
+    (members, fencing), found = fencing_of(topology), devices(topology)
+    return Part(
+        [primitive(device) for device in found],
+        [location for device in found for location in locations(device, members)],
+        [level for node in members for level in levels(fencing, found, node)],
+        properties(fencing),
+    )
+
+
+def primitive(device: Device) -> Primitive:
+    """Return a device's resource. Pacemaker uses the device from any node, wherever the resource runs."""
+    if all(node == plug for node, plug in device.plugs.items()):
+        targets = {"pcmk_host_list": " ".join(device.plugs)}
+    else:
+        targets = {"pcmk_host_map": ";".join(f"{node}:{plug}" for node, plug in device.plugs.items())}
+    meta = {
+        "failure-timeout": "60s",
+        "priority": 0,  # a device must not count for `priority-fencing-delay`
+        **({"provides": "unfencing"} if device.agent in UNFENCING_AGENTS else {}),
+    }
+    params = {**device.params, **targets}
+    return Primitive(device.id, f"stonith:{device.agent}", params, device.secrets, meta, [MONITOR])
+
+
+def locations(device: Device, members: tuple[str, ...]) -> Iterator[Location]:
+    """Yield a preference for the next member, if the device has one target. A node may not reach its own."""
+    if len(device.plugs) == 1 and len(members) > 1:
+        (target,) = device.plugs
+        yield Location(device.id, members[(members.index(target) + 1) % len(members)], "200")
+
+
+def levels(fencing: Fencing, found: list[Device], node: str) -> list[Level]:
+    """Return a node's levels. Each has those of the listed devices that can fence the node."""
+    ids = {device.name: device.id for device in found if node in device.plugs}
+    own = ([ids[name] for name in level if name in ids] for level in fencing.levels)
+    return [Level(node, index, level) for index, level in enumerate(filter(None, own), 1)]
+
+
+def properties(fencing: Fencing) -> dict[str, object]:
+    """Return the cluster properties of fencing."""
+    values: dict[str, object] = {
+        "stonith-enabled": "true",
+        "stonith-action": fencing.action,
+        "stonith-max-attempts": ATTEMPTS,
+    }
+    if fencing.delay:
+        values["priority-fencing-delay"] = f"{fencing.delay}ms"
+    if fencing.sbd and not fencing.sbd.disks:
+        values["stonith-watchdog-timeout"] = 2 * sbd_seconds(fencing.sbd)
+    return values
+
+
+def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
+    """Yield the role `fencing` for a member."""
+    topology = cluster.topology
+    members, fencing = fencing_of(topology)
+    if node not in members:
+        return
+    found = devices(topology)
+    own = {name: agent.packages for name, agent in fencing.agents.items() if agent.packages}
+    # The role installs sbd itself, after its checks, because Corosync does not start without an installed sbd.
+    packaged = (device.agent for device in found if device.name not in (*own, SBD))
+    packages = tuple(dict.fromkeys(map(agent_package, packaged)))
+    variables = {
+        "fencing_node": node,
+        "fencing_members": list(members),
+        "fencing_devices": [device_variables(device) for device in found if device.id != WATCHDOG],
+        "fencing_agent_packages": list(packages),
+        "fencing_packages": [package for names in own.values() for package in names],
+        "fencing_sbd": sbd_variables(topology, fencing, fencing.sbd) if fencing.sbd else {},
+    }
+    yield Role("fencing", variables, packages)
+
+
+def agent_package(agent: str) -> str:
+    """Return the neutral name of an agent's package."""
+    name = IPMI_AGENTS[0] if agent in IPMI_AGENTS else agent
+    return "fencing/agent:" + name.removeprefix("fence_").replace("_", "-")
+
+
+def device_variables(device: Device) -> dict[str, object]:
+    """Return what the role and the verification need to know of a device."""
+    return {
+        "id": device.id,
+        "agent": device.agent,
+        "plugs": dict(device.plugs),
+        "params": {name: str(value) for name, value in device.params.items() if not name.startswith("pcmk_")},
+        "files": list(device.files),
+        "secrets": dict(device.secrets),
+    }
+
+
+def sbd_variables(topology: Topology, fencing: Fencing, sbd: Sbd) -> dict[str, object]:
+    """Return the settings of sbd. In a lab, the number of softdog's device depends on the hypervisor."""
+    is_lab = topology.traits.chooses_kernels
+    return {
+        "watchdog": "" if is_lab else sbd.watchdog or "/dev/watchdog",
+        "softdog": is_lab or sbd.softdog,
+        "disks": list(sbd.disks),
+        "seconds": sbd_seconds(sbd),
+        "action": fencing.action,
+    }
+
+
+def kernels(topology: Topology) -> Iterator[KernelNeed]:
+    """Yield that sbd needs a kernel of its own: in a container, a watchdog would reset the host."""
+    members, fencing = fencing_of(topology)
+    if fencing.sbd:
+        yield KernelNeed("sbd", members, ("softdog",))

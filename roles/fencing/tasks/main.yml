@@ -1,0 +1,19 @@
+---
+- name: Install the fence agents
+  cluster.core.packages:
+    name: "{{ lookup('cluster.core.platform', 'packages', *fencing_agent_packages) + fencing_packages }}"
+  when: (fencing_agent_packages + fencing_packages) | length > 0
+
+- name: Write the passwords, and the program that asks the devices
+  cluster.core.managed_files:
+    files: >-
+      {{ (lookup('cluster.core.template', 'files.json.j2') | from_json)
+         + lookup('cluster.core.program', 'fencing.status', path=__fencing_program) }}
+
+- name: Set up sbd
+  ansible.builtin.include_tasks: sbd.yml
+  when: fencing_sbd | length > 0
+
+- name: Retire sbd
+  ansible.builtin.import_tasks: no_sbd.yml
+  when: fencing_sbd | length == 0
