@@ -33,12 +33,12 @@ def check_members(topology: Topology) -> Iterator[Problem]:
     members, _ = fencing_of(topology)
     covered = {node for device in devices(topology) for node in device.plugs}
     if lacking := [node for node in members if node not in covered]:
-        is_lab = topology.traits.emulates_controllers
+        is_emulated = topology.traits.emulates_controllers
         yield Problem(
             PATH,
             f"no device can fence {', '.join(lacking)}; without fencing, a resource could run on two nodes",
             "write `fencing: {ipmi: {}}`"
-            if is_lab
+            if is_emulated
             else "list each member in `ipmi`, `redfish` or `agents`; or use `sbd`",
         )
 

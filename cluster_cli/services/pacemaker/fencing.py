@@ -137,10 +137,10 @@ def device_variables(device: Device) -> dict[str, object]:
 
 def sbd_variables(topology: Topology, fencing: Fencing, sbd: Sbd) -> dict[str, object]:
     """Return the settings of sbd. In a lab, the number of softdog's device depends on the hypervisor."""
-    is_lab = topology.traits.chooses_kernels
+    is_emulated = topology.traits.chooses_kernels
     return {
-        "watchdog": "" if is_lab else sbd.watchdog or "/dev/watchdog",
-        "softdog": is_lab or sbd.softdog,
+        "watchdog": "" if is_emulated else sbd.watchdog or "/dev/watchdog",
+        "softdog": is_emulated or sbd.softdog,
         "disks": list(sbd.disks),
         "seconds": sbd_seconds(sbd),
         "action": fencing.action,
