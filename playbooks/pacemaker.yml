@@ -6,6 +6,13 @@
   roles:
     - role: quorum_device
 
+- name: Set up Pacemaker, its fencing
+  hosts: "{{ 'cluster_role_fencing' if 'cluster_role_fencing' in groups else 'fencing' }}"
+  gather_facts: true
+  become: true
+  roles:
+    - role: fencing
+
 - name: Set up Pacemaker, its links
   hosts: "{{ 'cluster_role_corosync' if 'cluster_role_corosync' in groups else 'corosync' }}"
   gather_facts: true

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
+from cluster_cli.services.pacemaker import fencing
 from cluster_cli.services.pacemaker.parts import (
     INFINITY,
     Colocation,
@@ -99,7 +100,7 @@ def own_part(topology: Topology, pacemaker: Pacemaker) -> Part:
 def configuration(topology: Topology) -> Part:
     """Return all that the topology puts into the CIB."""
     assert topology.pacemaker
-    return Part(properties=PROPERTIES) + own_part(topology, topology.pacemaker)
+    return Part(properties=PROPERTIES) + fencing.part(topology) + own_part(topology, topology.pacemaker)
 
 
 def agents_on(part: Part, node: str) -> list[str]:

@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
+from cluster_cli.services.pacemaker.corosync import device_timeouts
 from cluster_cli.services.pacemaker.fence_devices import IPMI, REDFISH, SBD, devices, fencing_of, sbd_seconds
 from cluster_cli.topology.fencing import Controllers
 from cluster_cli.topology.fields import SECOND
@@ -18,7 +19,6 @@ REFUSED_OPTIONS = {
     **dict.fromkeys(("pcmk_host_list", "pcmk_host_map", "pcmk_host_check"), "set `nodes` or `plugs`"),
     **dict.fromkeys(("plug", "port"), "set `plugs`; a network port is `ipport`"),
 }
-SYNC_TOKENS = 4  # Corosync waits this many times `token` for the quorum device (`sync_timeout`)
 
 
 def rules(topology: Topology) -> Iterator[Problem]:
@@ -155,7 +155,7 @@ def check_sbd(topology: Topology) -> Iterator[Problem]:
             yield Problem((*path, "disks", index), message, "use its name in /dev/disk/by-id")
         elif topology.traits.chooses_kernels and disk.startswith("/dev/disk/by-id/lab-"):
             yield Problem((*path, "disks", index), "a lab's nodes do not share their disks", "remove `disks`")
-    needed = SYNC_TOKENS * topology.pacemaker.token // SECOND + 3
+    needed = max(device_timeouts(topology.pacemaker)) // SECOND + 3
     if topology.pacemaker.quorum_device and not sbd.disks and sbd_seconds(sbd) < needed:
         yield Problem(
             path,

@@ -22,12 +22,10 @@ from cluster_cli.services.pacemaker.parts import Level, Location, Part, Primitiv
 from cluster_cli.topology.fencing import Fencing, Sbd
 from cluster_cli.topology.model import Topology
 
-__all__ = ["RESTART_FILES", "SECRETS", "kernels", "on_node", "part", "rules"]
+__all__ = ["SECRETS", "kernels", "on_node", "part", "resource_defaults", "rules"]
 
-RESTART_FILES = ("/etc/default/sbd",)  # sbd starts and stops only with Corosync
 UNFENCING_AGENTS = ("fence_scsi", "fence_mpath")  # they lock a node out of a disk until it is let in again
 MONITOR = {"name": "monitor", "interval": "60s", "timeout": "60s"}
-ATTEMPTS = 1000  # after Pacemaker's default of 10, a controller that returns would be ignored for 15 minutes
 SECRETS = (
     SecretDeclaration(
         LAB_SECRET,
@@ -83,16 +81,17 @@ def levels(fencing: Fencing, found: list[Device], node: str) -> list[Level]:
 
 def properties(fencing: Fencing) -> dict[str, object]:
     """Return the cluster properties of fencing."""
-    values: dict[str, object] = {
-        "stonith-enabled": "true",
-        "stonith-action": fencing.action,
-        "stonith-max-attempts": ATTEMPTS,
-    }
+    values: dict[str, object] = {"stonith-action": fencing.action}
     if fencing.delay:
         values["priority-fencing-delay"] = f"{fencing.delay}ms"
     if fencing.sbd and not fencing.sbd.disks:
         values["stonith-watchdog-timeout"] = 2 * sbd_seconds(fencing.sbd)
     return values
+
+
+def resource_defaults(topology: Topology) -> dict[str, int]:
+    """Return a priority for all resources, if there is a `delay`. It favours the node with the highest sum."""
+    return {"priority": 1} if fencing_of(topology)[1].delay else {}
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:

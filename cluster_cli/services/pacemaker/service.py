@@ -8,7 +8,7 @@ from cluster_cli.contract.declarations import Listener, SecretDeclaration
 from cluster_cli.contract.picture import CLIENTS, Group, Layer, Link, holder_line, node_line
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.services.pacemaker import corosync
+from cluster_cli.services.pacemaker import corosync, fencing
 from cluster_cli.services.pacemaker.alerts import METRIC, alerts
 from cluster_cli.services.pacemaker.cib_xml import render
 from cluster_cli.services.pacemaker.configuration import (
@@ -36,7 +36,7 @@ def shared_vars(topology: Topology) -> dict[str, object]:
     pacemaker = topology.pacemaker
     assert pacemaker
     part = configuration(topology)
-    defaults = {**RESOURCE_DEFAULTS, **pacemaker.resource_defaults}
+    defaults = {**RESOURCE_DEFAULTS, **fencing.resource_defaults(topology), **pacemaker.resource_defaults}
     return {
         "pacemaker_members": list(pacemaker.nodes),
         "pacemaker_standby": [node for node in pacemaker.nodes if topology.nodes[node].drained],
@@ -64,6 +64,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         yield Role("quorum_device", corosync.device_vars(topology, node), ("quorum_device",), unit, conflicts=unit)
     if not pacemaker or node not in pacemaker.nodes:
         return
+    yield from fencing.on_node(cluster, node)
     device = ["corosync-qdevice"] if pacemaker.quorum_device else []
     yield Role(
         "corosync",
@@ -130,9 +131,10 @@ def refuse_vanishing_members(topology: Topology, answers: NodeOutputs, _: ValidS
 PACEMAKER = Service(
     name="pacemaker",
     title="Set up Pacemaker",
-    roles=("quorum_device", "corosync", "pacemaker"),
+    roles=("quorum_device", "fencing", "corosync", "pacemaker"),
     on_node=on_node,
-    rules=RULES,
+    rules=(*RULES, fencing.rules),
+    kernels=fencing.kernels,
     members=members,
     listeners=listeners,
     certificates=corosync.certificates,
@@ -146,6 +148,7 @@ PACEMAKER = Service(
             why_not_rotatable="Corosync accepts only one key, so a member with the other one would be fenced",
             leak_hint="only the members' addresses pass the firewall; to replace it, see docs/how-to/pacemaker.md",
         ),
+        *fencing.SECRETS,
     ),
     alerts=alerts,
     drills=drills,

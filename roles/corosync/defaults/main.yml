@@ -14,7 +14,7 @@ corosync_realtime: true
 # Further sections for corosync.conf.
 corosync_config: ''
 # Files whose change restarts Corosync and Pacemaker.
-corosync_restart_files: []
+corosync_restart_files: ["{{ lookup('cluster.core.platform', 'options_folder') }}/sbd"]
 # Address of the quorum device. Empty if there is none.
 corosync_quorum_device: ''
 # How long members wait for the quorum device, normally and while the membership changes.
