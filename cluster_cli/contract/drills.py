@@ -100,6 +100,7 @@ class DrillTarget:
             given, the service's drills need `--force`.
         not_survived: The faults that the service does not tolerate, as {name of the fault: reason}.
         only_process: Whether to skip the faults that affect a whole node or its network.
+        only_node: The one node that gets the faults, if the target has none but those of `control`.
         clients_wait: Whether the service's clients queue their data until one of its nodes is available again. If
             so, the service tolerates the failure of all its nodes.
         data: The directory with the service's data; empty if it writes none.
@@ -132,6 +133,7 @@ class DrillTarget:
     needs_force: str = ""
     not_survived: Mapping[str, str] = field(default_factory=dict, hash=False)
     only_process: bool = False
+    only_node: str = ""
     clients_wait: bool = False
     data: str = ""
     self_contained: bool = False
@@ -156,7 +158,7 @@ class DrillTarget:
     @property
     def nodes(self) -> tuple[str, ...]:
         """Return the nodes into which faults can be injected."""
-        return self.members[0].nodes
+        return (self.only_node,) if self.only_node else self.members[0].nodes
 
     @property
     def tolerated_failures(self) -> int:

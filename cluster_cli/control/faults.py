@@ -64,6 +64,8 @@ class Fault:
         preparation: A function that returns the requests for supporting faults on other nodes, by node. A
             supporting fault begins just before the main fault, and normally ends together with the main fault.
             But a supporting fault whose request has the key UNTIL_BEGUN ends as soon as the main fault has begun.
+        inject: A function that injects the fault from the control machine, in place of `request`, and returns the
+            Unix time at which it began. The fault must end by itself.
         needs_kernel: The reason why a node without its own kernel cannot have this fault, or "" if it can.
         needs_force: The reason why the fault needs --force, or "" if it does not. Such a fault either interrupts
             clients until the fault ends, or harms data.
@@ -88,6 +90,7 @@ class Fault:
     request: Callable[[Victim], Request]
     applies: Callable[[DrillTarget], object] = lambda _: True
     preparation: Callable[[Victim], Mapping[str, Request]] = lambda _: {}
+    inject: Callable[[Victim], float] | None = None
     needs_kernel: str = ""
     needs_force: str = ""
     nodes: int = 1

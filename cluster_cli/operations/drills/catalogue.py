@@ -91,13 +91,18 @@ def node_loss_reason(target: DrillTarget, failed_count: int) -> str:
     return f"only {target.tolerated_failures} of its nodes can fail at a time"
 
 
+def is_named(target: DrillTarget, name: str) -> bool:
+    """Return whether `name` selects a target. The targets of single nodes are also selected by their kind."""
+    return name == target.name or bool(target.only_node and name == target.kind)
+
+
 def drills_named(all_drills: Sequence[Drill], name: str) -> list[Drill]:
     """Return the drill called `name`. If `name` is a service, return those of its drills that need no --force.
 
     Raises ClusterError (exit 2) if no drill matches.
     """
     matches = [drill for drill in all_drills if drill.name == name]
-    service_drills = [drill for drill in all_drills if drill.target.name == name]
+    service_drills = [drill for drill in all_drills if is_named(drill.target, name)]
     matches = matches or [drill for drill in service_drills if drill.runs_by_default]
     if service_drills and not matches:
         reason = next(
@@ -117,8 +122,8 @@ def drills_on_node(all_drills: Sequence[Drill], node: str, names: Sequence[str])
 
     Raises ClusterError (exit 2) if there are none, or if a drill or service in `names` does not use this node.
     """
-    for drill in (drills_named(all_drills, name)[0] for name in names):
-        if node not in drill.target.nodes:
+    for drill, *others in (drills_named(all_drills, name) for name in names):
+        if not any(node in row.target.nodes for row in (drill, *others)):
             reason = f"its nodes are {', '.join(drill.target.nodes)}"
             message = f"{node} is not a node of {drill.target.name}"
             raise ClusterError(message, why=reason, hint="choose one of them", code=Exit.USAGE)

@@ -95,6 +95,8 @@ def inject_on_node(run: Run, drill: Drill, active_faults: ActiveFaults, settings
     First, inject any supporting faults that this fault needs on other nodes (see `Fault.preparation`).
     """
     victim = Victim(drill.target, host, run.workspace)
+    if drill.fault.inject:
+        return drill.fault.inject(victim)
     preparations = drill.fault.preparation(victim)
 
     def prepare(other: Host) -> float:

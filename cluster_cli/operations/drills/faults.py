@@ -189,7 +189,8 @@ def own_code(target: DrillTarget) -> ModuleType | None:
 
 def faults_of(target: DrillTarget) -> list[Fault]:
     """Return the faults that a target can have."""
-    faults = (*OUTAGES, *getattr(own_code(target), "FAULTS", ()), *IMPAIRMENTS)
+    own = getattr(own_code(target), "FAULTS", ())
+    faults = own if target.only_node else (*OUTAGES, *own, *IMPAIRMENTS)
     return [
         fault
         for fault in faults

@@ -5,7 +5,15 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 
 from cluster_cli.services.pacemaker.corosync import device_timeouts
-from cluster_cli.services.pacemaker.fence_devices import IPMI, REDFISH, SBD, devices, fencing_of, sbd_seconds
+from cluster_cli.services.pacemaker.fence_devices import (
+    IPMI,
+    REDFISH,
+    SBD,
+    WATCHDOG,
+    devices,
+    fencing_of,
+    sbd_seconds,
+)
 from cluster_cli.topology.fencing import Controllers
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
@@ -112,7 +120,7 @@ def check_names(topology: Topology) -> Iterator[Problem]:
     assert topology.pacemaker
     pacemaker, ids = topology.pacemaker, Counter(device.id for device in devices(topology))
     for name in pacemaker.fencing.agents:
-        if name in (IPMI, REDFISH, SBD) or ids[f"fence-{name}"] > 1:
+        if name in (IPMI, REDFISH, SBD, WATCHDOG) or ids[f"fence-{name}"] > 1:
             yield Problem((*PATH, "agents", name), "this name is reserved for a built-in device", "rename it")
     for section, names in (("resources", pacemaker.resources), ("groups", pacemaker.groups)):
         for name in (name for name in names if name in ids):

@@ -18,7 +18,8 @@ from cluster_cli.services.pacemaker.configuration import (
     configuration,
     units_on,
 )
-from cluster_cli.services.pacemaker.members import drills, members
+from cluster_cli.services.pacemaker.fence_drills import drills
+from cluster_cli.services.pacemaker.members import members
 from cluster_cli.services.pacemaker.rules import RULES
 from cluster_cli.services.pacemaker.status import GROUPS, STATUS
 from cluster_cli.topology.cache import cached_per_topology

@@ -8,7 +8,7 @@
   cluster.core.managed_files:
     files: >-
       {{ (lookup('cluster.core.template', 'files.json.j2') | from_json)
-         + lookup('cluster.core.program', 'fencing.status', path=__fencing_program) }}
+         + lookup('cluster.core.program', 'fencing.devices', path=__fencing_program) }}
 
 - name: Set up sbd
   ansible.builtin.include_tasks: sbd.yml

@@ -1,6 +1,9 @@
-"""Ask each fence device whether the other members have power. Nothing is switched.
+"""Call the fence agents without Pacemaker. Usage: fencing [NODE DEVICE...]
 
-Prints a line for each answer. Exits with code 1 if a device does not answer, or cannot be right.
+Without arguments, ask each device whether the other members have power, and print a line for each answer. Exit
+with code 1 if a device does not answer, or cannot be right.
+
+With arguments, cut the power of NODE with these devices, and restore it. A drill does this.
 """
 
 import json
@@ -17,7 +20,7 @@ FOLDER = Path("/etc/cluster/fencing")
 PACEMAKER_SECRETS = Path("/var/lib/pacemaker/lrm/secrets")
 AGENTS = Path("/usr/sbin")
 ON, OFF, TIMED_OUT, MISSING = 0, 2, 124, 127  # exit codes of an agent
-SECONDS = 30
+SECONDS, SWITCH_SECONDS = 30, 360
 REFUSAL_SECONDS = 12  # a call that fails later than this has waited for an answer
 AT_ONCE = 8
 Device = dict[str, Any]  # an item of the variable `fencing_devices`
@@ -29,7 +32,7 @@ def secret_params(device: Device) -> dict[str, str]:
     return {name: file.read_text().rstrip() for name, file in files.items() if file.exists()}
 
 
-def call(device: Device, **params: str) -> tuple[int, str]:
+def call(device: Device, seconds: int = SECONDS, /, **params: str) -> tuple[int, str]:
     """Call an agent as Pacemaker does, with the parameters on its standard input. Return its code and errors."""
     secrets = secret_params(device)
     lines = "".join(f"{name}={value}\n" for name, value in {**device["params"], **secrets, **params}.items())
@@ -40,10 +43,10 @@ def call(device: Device, **params: str) -> tuple[int, str]:
             capture_output=True,
             text=True,
             errors="replace",
-            timeout=SECONDS,
+            timeout=seconds,
         )
     except subprocess.TimeoutExpired:
-        return TIMED_OUT, f"no answer within {SECONDS} s"
+        return TIMED_OUT, f"no answer within {seconds} s"
     except OSError as error:
         return MISSING, str(error)
     passwords = (FOLDER / "passwords" / name for name in device["files"])
@@ -53,10 +56,15 @@ def call(device: Device, **params: str) -> tuple[int, str]:
     return result.returncode, errors
 
 
+def last_error(code: int, errors: str) -> str:
+    """Return the last message of an agent that tells something."""
+    lines = [line.split("ERROR: ")[-1].strip() for line in errors.splitlines() if line.strip()]
+    return next((line for line in reversed(lines) if not line.startswith("Please use")), f"exit code {code}")
+
+
 def explanation(device: Device, plug: str, code: int, errors: str, seconds: float) -> str:
     """Return why an agent may have failed. Its own message about a wrong password speaks only of the plug."""
-    lines = [line.split("ERROR: ")[-1].strip() for line in errors.splitlines() if line.strip()]
-    said = next((line for line in reversed(lines) if not line.startswith("Please use")), f"exit code {code}")
+    said = last_error(code, errors)
     names = " or ".join((*device["files"], *device["secrets"].values()))
     if code in (TIMED_OUT, MISSING) or not names:
         return said
@@ -89,9 +97,26 @@ def questions(settings: dict[str, Any]) -> list[tuple[Device, str]]:
     return [(device, node) for node in others for device in settings["devices"] if node in device["plugs"]]
 
 
+def reset(settings: dict[str, Any], node: str, names: list[str]) -> int:
+    """Reset a node as a fencing level does: if it has several devices, all are off before the first is on."""
+    level, failures = [device for device in settings["devices"] if device["id"] in names], []
+    if len(level) != len(names) or not level or any(node not in device["plugs"] for device in level):
+        sys.exit(f"not all of these are devices of {node}: {' '.join(names)}")
+    for action in ("reboot",) if len(level) == 1 else ("off", "on"):
+        for device in level:
+            code, errors = call(device, SWITCH_SECONDS, action=action, plug=device["plugs"][node])
+            if code:
+                failures.append(f"{device['id']}: {action} failed: {last_error(code, errors)}")
+    print("; ".join(failures), file=sys.stderr)
+    return 1 if failures else 0
+
+
 def main() -> int:
-    """Ask all devices, and print their answers."""
-    asked = questions(json.loads((FOLDER / "node.json").read_text()))
+    """Ask all devices and print their answers, or reset a node."""
+    settings = json.loads((FOLDER / "node.json").read_text())
+    if sys.argv[1:]:
+        return reset(settings, sys.argv[1], sys.argv[2:])
+    asked = questions(settings)
     running = command_output("crm_node", "--partition", seconds=SECONDS).split()
     with ThreadPoolExecutor(AT_ONCE) as pool:
         answers = list(pool.map(lambda question: ask(question[0], question[1], running), asked))
