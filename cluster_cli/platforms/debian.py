@@ -178,6 +178,12 @@ DEBIAN_12 = replace(
     release="bookworm",
     title="Debian 12",
     version_id="12",
+    packages={
+        **PACKAGES,
+        "fencing/agent": ("fence-agents",),
+        "fencing/agent:ipmilan": ("fence-agents", "ipmitool"),
+        "fencing/sbd": ("fence-agents", "sbd"),
+    },
     lacks=frozenset({"redis:valkey", "redis/server:valkey"}),
     versions={"MariaDB": "10.11", "HAProxy": "2.6", "keepalived": "2.2", "nginx": "1.22", "Prometheus": "2.42"},
     image=replace(IMAGE, guest_packages=GUEST_PACKAGES),

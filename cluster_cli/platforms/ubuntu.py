@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from cluster_cli.platforms.debian import DEBIAN_13, IMAGE, MYSQL_USERS, PACKAGES
+from cluster_cli.platforms.debian import DEBIAN_12, DEBIAN_13, IMAGE, MYSQL_USERS, PACKAGES
 from cluster_cli.platforms.record import drop_in, written
 
 # From release 26.04 on, AppArmor confines MariaDB.
@@ -50,7 +50,7 @@ UBUNTU_24 = replace(
     is_tested=False,
     has_been_run=False,
     upgrades_in_place=False,
-    packages={**PACKAGES, "pacemaker": (*PACKAGES["pacemaker"][:-1], "resource-agents-extra")},
+    packages={**DEBIAN_12.packages, "pacemaker": (*PACKAGES["pacemaker"][:-1], "resource-agents-extra")},
     lacks=frozenset({*MYSQL_USERS, "redis:valkey", "redis/server:valkey"}),
     lacking_software=dict.fromkeys(MYSQL_USERS, "MySQL 8.4 or later, only 8.0"),
     versions={"MariaDB": "10.11", "HAProxy": "2.8", "keepalived": "2.2", "nginx": "1.24"},
