@@ -31,6 +31,9 @@ PACKAGES = {
     "corosync/device": ("corosync-qdevice", "openssl"),
     "distance": ("iptables",),
     "doorbell": (PYMYSQL,),
+    "drbd": ("drbd-utils", "kmod"),
+    "drbd/ext4": ("e2fsprogs",),
+    "drbd/xfs": ("xfsprogs",),
     "etcd": ("etcd-client", "etcd-server"),
     "fencing/agent": ("fence-agents-{}",),  # for each agent, with "-" in place of "_"
     "fencing/sbd": ("fence-agents-sbd", "sbd"),

@@ -50,7 +50,11 @@ UBUNTU_24 = replace(
     is_tested=False,
     has_been_run=False,
     upgrades_in_place=False,
-    packages={**DEBIAN_12.packages, "pacemaker": (*PACKAGES["pacemaker"][:-1], "resource-agents-extra")},
+    packages={
+        # The package with DRBD's module depends on the flavour of the kernel.
+        **{name: packages for name, packages in DEBIAN_12.packages.items() if not name.startswith("drbd")},
+        "pacemaker": (*PACKAGES["pacemaker"][:-1], "resource-agents-extra"),
+    },
     lacks=frozenset({*MYSQL_USERS, "redis:valkey", "redis/server:valkey"}),
     lacking_software=dict.fromkeys(MYSQL_USERS, "MySQL 8.4 or later, only 8.0"),
     versions={"MariaDB": "10.11", "HAProxy": "2.8", "keepalived": "2.2", "nginx": "1.24"},

@@ -2,12 +2,20 @@
 
 from typing import Annotated
 
-from pydantic import Field
+from pydantic import BeforeValidator, Field
 
 from cluster_cli.topology.base import Model
-from cluster_cli.topology.fields import ConfigLines, NodeName, Size, TextFormat
+from cluster_cli.topology.fields import NodeName, TextFormat
 
 FIRST_PORT = 7788  # DRBD's customary port
+
+
+def option_text(value: object) -> object:
+    """Return a number or a boolean of YAML as drbd.conf writes it."""
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    return str(value) if isinstance(value, int) else value
+
 
 DevicePath = Annotated[
     str,
@@ -16,6 +24,21 @@ DevicePath = Annotated[
     ),
     Field(json_schema_extra={"examples": ["/dev/disk/by-id/lab-data"]}),
 ]
+OptionName = Annotated[str, TextFormat(r"[a-z][a-z0-9-]*", "an option of DRBD", "such as max-buffers")]
+OptionValue = Annotated[
+    Annotated[str, TextFormat(r"[\w.-]+", "a value of DRBD", "a number or a word, such as 8000, 500M or yes")],
+    BeforeValidator(option_text, json_schema_input_type=int | bool | str),
+    Field(json_schema_extra={"examples": ["500M"]}),
+]
+
+
+class DrbdOptions(Model):
+    """Options for the sections of a resource in drbd.conf. Those that protect the data cannot be changed."""
+
+    net: dict[OptionName, OptionValue] = Field(default={}, description="Options such as `max-buffers: 8000`.")
+    disk: dict[OptionName, OptionValue] = Field(
+        default={}, description="Options such as `c-max-rate: 500M`, the speed at which a copy catches up."
+    )
 
 
 class Drbd(Model):
@@ -36,13 +59,7 @@ class Drbd(Model):
         description=f"Number of the device: 0 is /dev/drbd0. The nodes replicate on the port {FIRST_PORT} plus "
         "this number. Resources on the same node need different numbers.",
     )
-    resync_rate: Size = Field(
-        default="100m", description="Most bytes per second with which an outdated copy catches up."
-    )
-    config: ConfigLines | None = Field(
-        default=None,
-        description="Your own lines for the resource in drbd.conf, such as `net { max-buffers 8000; }`.",
-    )
+    options: DrbdOptions = Field(default_factory=DrbdOptions, description="Your own options of drbd.conf(5).")
 
     @property
     def port(self) -> int:

@@ -15,11 +15,14 @@ from cluster_cli.providers.containers.image import LABEL, _check_disk, _run_buil
 
 FILES = Path(__file__).with_name("files")
 PROGRAMS = ("agent.py", "init.sh", "start.py")
-# The roles install these only on a node with its own kernel, where an installation is slow without KVM.
-ROLE_PACKAGES = ("audit/kernel", "hardening/apparmor")
+# Many nodes with their own kernel need these, and an installation there takes minutes without KVM.
+ROLE_PACKAGES = (
+    *("audit/kernel", "hardening/apparmor"),
+    *("corosync", "corosync/device", "fencing/agent:ipmilan", "pacemaker"),
+)
 CONTAINERFILE = """FROM {node_image}
 COPY install.sh /run/install.sh
-RUN sh /run/install.sh {packages} && systemctl disable auditd.service
+RUN sh /run/install.sh {packages} && systemctl disable auditd corosync corosync-qdevice pacemaker
 COPY {programs} {home}/
 RUN chmod 755 {home}/init.sh && systemctl mask e2scrub_reap.service
 """
