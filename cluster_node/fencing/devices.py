@@ -58,6 +58,8 @@ def call(device: Device, seconds: int = SECONDS, /, **params: str) -> tuple[int,
 
 def last_error(code: int, errors: str) -> str:
     """Return the last message of an agent that tells something."""
+    if "Traceback" in errors:  # fence_redfish answers a refused login like this
+        return "the agent got an answer that it did not expect"
     lines = [line.split("ERROR: ")[-1].strip() for line in errors.splitlines() if line.strip()]
     return next((line for line in reversed(lines) if not line.startswith("Please use")), f"exit code {code}")
 
@@ -66,6 +68,8 @@ def explanation(device: Device, plug: str, code: int, errors: str, seconds: floa
     """Return why an agent may have failed. Its own message about a wrong password speaks only of the plug."""
     said = last_error(code, errors)
     names = " or ".join((*device["files"], *device["secrets"].values()))
+    if "CERTIFICATE_VERIFY_FAILED" in errors:
+        return "its certificate is not trusted here: install the issuer's, or set the option `ssl_insecure: 1`"
     if code in (TIMED_OUT, MISSING) or not names:
         return said
     password = f"the password may be wrong (the secret {names}), or the user"
