@@ -88,7 +88,7 @@ class Agent(Model):
 
     agent: AgentName = Field(description="Name of the fence agent.")
     nodes: tuple[NodeName, ...] = Field(
-        default=(), description="Nodes that the device can fence. Default: those in `plugs`, or else all members."
+        default=(), description="Nodes that the device can fence. Default: those in `plugs`."
     )
     plugs: dict[NodeName, Plug] = Field(
         default={},

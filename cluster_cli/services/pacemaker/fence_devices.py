@@ -11,6 +11,8 @@ from cluster_cli.topology.model import Topology
 IPMI, REDFISH, SBD = "ipmi", "redfish", "sbd"  # the names by which `levels` lists these devices
 WATCHDOG = "watchdog"  # Pacemaker demands this ID for fencing by sbd without disks
 IPMI_AGENTS = tuple(f"fence_{name}" for name in ("ipmilan", "ipmilanplus", "idrac", "imm", "ilo3", "ilo4", "ilo5"))
+UNFENCING_AGENTS = ("fence_scsi", "fence_mpath")  # they lock a node out of a disk until it is let in again
+WITHOUT_POWER_SWITCH = (*UNFENCING_AGENTS, "fence_kdump", "fence_heuristics_ping")
 SCRIPT_FORMS = {"password": "password", "passwd": "password", "snmp_priv_passwd": "snmp_priv_passwd"}
 PASSWORD_FOLDER = "/etc/cluster/fencing/passwords"  # the role `fencing` writes these two folders
 IPMITOOL_FOLDER = "/etc/cluster/fencing/ipmitool"
@@ -55,7 +57,7 @@ def devices(topology: Topology) -> list[Device]:
     return [
         *(controller_devices(IPMI, ipmi, members) if ipmi else ()),
         *(controller_devices(REDFISH, fencing.redfish, members) if fencing.redfish else ()),
-        *(agent_device(name, agent, members) for name, agent in fencing.agents.items()),
+        *(agent_device(name, agent) for name, agent in fencing.agents.items()),
         *([sbd_device(fencing.sbd, members)] if fencing.sbd else ()),
     ]
 
@@ -93,9 +95,9 @@ def controller_devices(name: str, section: Controllers, members: tuple[str, ...]
         yield with_secrets(device, {"password": own.password or section.password or ""})
 
 
-def agent_device(name: str, agent: Agent, members: tuple[str, ...]) -> Device:
+def agent_device(name: str, agent: Agent) -> Device:
     """Return the device of an entry in `agents`."""
-    plugs = {node: agent.plugs.get(node, node) for node in agent.nodes or agent.plugs or members}
+    plugs = {node: agent.plugs.get(node, node) for node in agent.nodes or agent.plugs}
     return with_secrets(Device(f"fence-{name}", name, agent.agent, plugs, agent.options), agent.secrets)
 
 

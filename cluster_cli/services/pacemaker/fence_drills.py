@@ -6,12 +6,11 @@ from typing import Literal
 
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.services.pacemaker import members
-from cluster_cli.services.pacemaker.fence_devices import WATCHDOG, devices, fencing_of
-from cluster_cli.services.pacemaker.fencing import UNFENCING_AGENTS, levels
+from cluster_cli.services.pacemaker.fence_devices import WATCHDOG, WITHOUT_POWER_SWITCH, devices, fencing_of
+from cluster_cli.services.pacemaker.fencing import levels
 from cluster_cli.topology.model import Topology
 
 FAULT = "fence"
-WITHOUT_POWER_SWITCH = (*UNFENCING_AGENTS, "fence_kdump", "fence_heuristics_ping")
 
 
 @dataclass(frozen=True)

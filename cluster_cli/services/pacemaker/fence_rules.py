@@ -3,21 +3,26 @@
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
+from ipaddress import ip_address
 
+from cluster_cli.base.addresses import is_address
 from cluster_cli.services.pacemaker.corosync import device_timeouts
 from cluster_cli.services.pacemaker.fence_devices import (
     IPMI,
     REDFISH,
     SBD,
     WATCHDOG,
+    WITHOUT_POWER_SWITCH,
     devices,
     fencing_of,
     sbd_seconds,
 )
-from cluster_cli.topology.fencing import Controllers
+from cluster_cli.topology.addresses import cluster_subnet
+from cluster_cli.topology.fencing import Agent, Controllers
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
+from cluster_cli.topology.walks import networks
 
 PATH = ("pacemaker", "fencing")
 SECRET_PARAMETER = re.compile(r"(.*_)?(password|passwd|secret|secret_key|token|api_?key|community|kg)")
@@ -88,6 +93,11 @@ def check_agents(topology: Topology) -> Iterator[Problem]:
         path = (*PATH, "agents", name)
         if agent.agent in ("fence_sbd", "fence_watchdog"):
             yield Problem((*path, "agent"), "needs the daemon sbd", "use `sbd` in `fencing` instead")
+        if not (agent.nodes or agent.plugs):
+            yield Problem(path, "fences no node", "list its `nodes` or `plugs`, or remove it")
+        if topology.traits.emulates_controllers and not stays_in_lab(topology, agent):
+            message = "this device is outside of the lab, and could switch real machines off"
+            yield Problem(path, message, "in a lab, write `fencing: {ipmi: {}}`")
         yield from option_problems((*path, "options"), agent.options, "name a secret in `secrets` instead")
         for index, node in enumerate(agent.nodes):
             yield from member_problems((*path, "nodes", index), node, members)
@@ -98,6 +108,16 @@ def check_agents(topology: Topology) -> Iterator[Problem]:
                 yield Problem((*path, "plugs", node), f"{node} is not in the device's `nodes`", "add it there")
             if (first := seen.setdefault(plug, node)) != node:
                 yield Problem((*path, "plugs", node), f"is also the plug of {first}", "give each node its own")
+
+
+def stays_in_lab(topology: Topology, agent: Agent) -> bool:
+    """Return whether an agent needs no device, or its device has an address in one of the lab's networks."""
+    subnets = (cluster_subnet(topology), *(network.subnet for _, network in networks(topology)))
+    given = [str(agent.options[name]) for name in ("ip", "ipaddr") if name in agent.options]
+    inside = (
+        is_address(text) and any(ip_address(text) in subnet for subnet in subnets if subnet) for text in given
+    )
+    return all(inside) if given else agent.agent in WITHOUT_POWER_SWITCH
 
 
 def member_problems(path: FieldPath, node: str, members: tuple[str, ...]) -> Iterator[Problem]:
@@ -117,14 +137,10 @@ def option_problems(path: FieldPath, options: Mapping[str, object], secret_hint:
 
 def check_names(topology: Topology) -> Iterator[Problem]:
     """Check that the devices' names and IDs are unique."""
-    assert topology.pacemaker
-    pacemaker, ids = topology.pacemaker, Counter(device.id for device in devices(topology))
-    for name in pacemaker.fencing.agents:
+    ids = Counter(device.id for device in devices(topology))
+    for name in fencing_of(topology)[1].agents:
         if name in (IPMI, REDFISH, SBD, WATCHDOG) or ids[f"fence-{name}"] > 1:
             yield Problem((*PATH, "agents", name), "this name is reserved for a built-in device", "rename it")
-    for section, names in (("resources", pacemaker.resources), ("groups", pacemaker.groups)):
-        for name in (name for name in names if name in ids):
-            yield Problem(("pacemaker", section, name), "a fence device has this name", "rename it")
 
 
 def check_levels(topology: Topology) -> Iterator[Problem]:
@@ -135,6 +151,11 @@ def check_levels(topology: Topology) -> Iterator[Problem]:
     for index, level in enumerate(fencing.levels):
         for name in (name for name in level if name not in names):
             yield Problem((*path, index), f'there is no device "{name}"', did_you_mean(name, names))
+        for node in members:
+            able = [device.name for device in found if device.name in level and node in device.plugs]
+            if able and (lacking := [name for name in level if name in names and name not in able]):
+                message = f"{lacking[0]} cannot fence {node}, so {able[0]} alone would count as a success"
+                yield Problem((*path, index), message, f"add {node} to {lacking[0]}, or split the level")
     if listed and (unused := [name for name in names if name not in listed]):
         yield Problem(path, f"Pacemaker would never use {', '.join(unused)}", "add every device to a level")
     several = [node for node in members if sum(node in device.plugs for device in found) > 1]

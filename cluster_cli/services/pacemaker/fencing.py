@@ -10,6 +10,7 @@ from cluster_cli.services.pacemaker.fence_devices import (
     IPMI_AGENTS,
     LAB_SECRET,
     SBD,
+    UNFENCING_AGENTS,
     WATCHDOG,
     Device,
     devices,
@@ -24,7 +25,6 @@ from cluster_cli.topology.model import Topology
 
 __all__ = ["SECRETS", "kernels", "on_node", "part", "resource_defaults", "rules"]
 
-UNFENCING_AGENTS = ("fence_scsi", "fence_mpath")  # they lock a node out of a disk until it is let in again
 MONITOR = {"name": "monitor", "interval": "60s", "timeout": "60s"}
 SECRETS = (
     SecretDeclaration(
