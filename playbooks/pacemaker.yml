@@ -13,6 +13,14 @@
   roles:
     - role: fencing
 
+- name: Set up Pacemaker, its replicated disks
+  hosts: "{{ 'cluster_role_drbd' if 'cluster_role_drbd' in groups else 'drbd' }}"
+  gather_facts: true
+  become: true
+  any_errors_fatal: true # Pacemaker must not get a resource that has no file system yet
+  roles:
+    - role: drbd
+
 - name: Set up Pacemaker, its links
   hosts: "{{ 'cluster_role_corosync' if 'cluster_role_corosync' in groups else 'corosync' }}"
   gather_facts: true

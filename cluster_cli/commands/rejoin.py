@@ -8,7 +8,7 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 from cluster_cli.commands.options import node_argument
 
 
-@click.command(short_help="Bring a node back into its database cluster.")
+@click.command(short_help="Bring a node back into its database cluster or DRBD resource.")
 @node_argument
 @database_argument
 @click.option("--clone", is_flag=True, help="Copy all data, even if the node could catch up by replication.")
@@ -26,6 +26,10 @@ def command(node: str, database: str | None, clone: bool, **rest: Any) -> None:
     lists under `standby` in the topology. If a standby cannot resume
     replication, the command copies all data to it. DATABASE is required if
     NODE is a standby of several databases.
+
+    DATABASE can also be a DRBD resource. The command then connects its two
+    copies. After a split brain, NODE is the side whose changes are given up:
+    the command first saves NODE's whole copy as an image on NODE.
 
     \b
     cluster rejoin db1 --dry-run           show the state, and what would be done

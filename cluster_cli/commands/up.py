@@ -69,6 +69,14 @@ if TYPE_CHECKING:
     "machines with new ones. The data on the old machines is not copied.",
 )
 @click.option(
+    "--erase-disk",
+    "erase_disks",
+    multiple=True,
+    metavar="NODE:DEVICE",
+    help="Destroy what is on this disk, so that the topology can use it. Without this option, the command refuses "
+    "a disk that is not empty, even with --yes. It never erases a disk that is in use. Can be repeated.",
+)
+@click.option(
     "-y",
     "--yes",
     is_flag=True,
@@ -91,6 +99,7 @@ def command(
     verifying: bool,
     remove_nodes: bool,
     start_empty: tuple[str, ...],
+    erase_disks: tuple[str, ...],
     yes: bool,
     full: bool,
     detail: "Detail",
@@ -109,7 +118,7 @@ def command(
       2    the topology is invalid
       4    a node is unreachable; the other nodes were configured
       5    a test failed on a node
-      6    existing services would be replaced, and you did not agree
+      6    existing services or disks would be replaced, and you did not agree
       75   another run is active on this cluster
       130  the run was interrupted
 
@@ -136,6 +145,8 @@ def command(
     if store:
         if nodes or only:
             raise click.UsageError("--restore-from rebuilds the whole cluster; remove --node and --only")
+        if erase_disks:
+            raise click.UsageError("--restore-from erases no disks; remove --erase-disk")
         from cluster_cli.operations.backups.lost_cluster import RebuildRequest, rebuild_cluster
 
         sheet = saved.read_text(errors="replace") if saved else ""
@@ -152,6 +163,7 @@ def command(
             may_delete_disposable=yes and not (nodes or only),
             replace_services=replace_services or yes,
             start_empty=start_empty,
+            erase_disks=erase_disks,
             full=full,
             detail=detail,
             debug=context.find_root().obj.debug,

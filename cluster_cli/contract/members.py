@@ -56,6 +56,7 @@ class Members:
         has_replicas: Whether each node has a full copy of the data.
         data_format: Set if a node cannot go back to its old release after `cluster upgrade`.
         backlog: Returns how many items, such as files, have not yet been replicated to all nodes.
+        backlog_unit: What `backlog` counts, for messages.
         copying_units: The units that load or receive the data before a node is healthy. A wait for the node
             continues while they move data.
         state: The path of keys to the service's entry in the status document, for example ("databases", "main").
@@ -85,6 +86,7 @@ class Members:
     has_replicas: bool = False
     data_format: DataFormat | None = None
     backlog: Callable[[Document], int] = no_backlog
+    backlog_unit: str = "file"
     copying_units: tuple[str, ...] = ()
     state: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()

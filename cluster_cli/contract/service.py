@@ -19,6 +19,7 @@ from cluster_cli.contract.declarations import (
     SystemAccount,
     Target,
 )
+from cluster_cli.contract.disks import DiskUse
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.frontends import ServiceFrontend
 from cluster_cli.contract.kernels import KernelNeed
@@ -50,6 +51,7 @@ class Role:
         packages: The neutral names of the packages that the role `base` installs for it (see `Platform.packages`).
         units: The systemd units that must run.
         metrics: The paths of the files to which the role's programs write metrics, in Prometheus's text format.
+        collectors: The further collectors that the node exporter needs for the role.
         disables: The services of packages that the role keeps from starting, with a drop-in named 50-cluster.conf.
             If one is in use, `cluster up` asks, and then stops it.
         conflicts: The services that must not be in use when the role is set up. `cluster up` refuses otherwise.
@@ -64,6 +66,7 @@ class Role:
     disables: tuple[str, ...] = ()
     conflicts: tuple[str, ...] = ()
     controls: tuple[str, ...] = ()
+    collectors: tuple[str, ...] = ()
 
 
 def no_items(*_: object) -> tuple[()]:
@@ -90,6 +93,7 @@ class Service:
         cluster_rules: The validation rules that need the declarations of all services.
         software: Returns the packages that the service needs, as far as some operating systems lack them.
         kernels: Returns what the service needs from the kernel of its nodes, so that a lab can pick their kind.
+        disks: Returns the disks that the service's roles format.
         members: Returns the service's groups of nodes, and what the loss of a node means for each group. Commands
             such as `cluster upgrade` and `cluster node` use the groups to decide whether a node may be taken out
             of service.
@@ -139,6 +143,7 @@ class Service:
     cluster_rules: tuple[Callable[[Cluster], Iterable[Problem]], ...] = ()
     software: Callable[[Topology], Iterable[Software]] = no_items
     kernels: Callable[[Topology], Iterable[KernelNeed]] = no_items
+    disks: Callable[[Topology], Iterable[DiskUse]] = no_items
     members: Callable[[Topology], Iterable[Members]] = no_items
     frontends: Callable[[Topology], Iterable[ServiceFrontend]] = no_items
     listeners: Callable[[Topology], Iterable[Listener]] = no_items

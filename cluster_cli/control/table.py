@@ -6,12 +6,13 @@ from cluster_cli.control.caches.control import CACHES
 from cluster_cli.control.commands import Control, SiteVerb, Target, Verb
 from cluster_cli.control.database.control import DATABASE
 from cluster_cli.control.pacemaker.control import PACEMAKER
+from cluster_cli.control.pacemaker.drbd import DRBD
 from cluster_cli.control.selection import select_instance, select_sites
 from cluster_cli.control.shares.control import SHARES
 from cluster_cli.render.workspace import Workspace
 
 # If a command names no instance, the first service that has one is meant. Sites change in this order, too.
-CONTROLS: tuple[Control[Any, Any], ...] = (DATABASE, SHARES, CACHES, PACEMAKER)
+CONTROLS: tuple[Control[Any, Any], ...] = (DATABASE, SHARES, CACHES, PACEMAKER, DRBD)
 
 
 def find_target(

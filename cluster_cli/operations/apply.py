@@ -7,7 +7,7 @@ from pathlib import Path
 from cluster_cli.base.caller import Question, ask_consent, current_caller, tell
 from cluster_cli.base.counts import count
 from cluster_cli.base.events import Detail, RunSummary
-from cluster_cli.operations.existing import data_machines
+from cluster_cli.operations.existing import data_machines, disks
 from cluster_cli.operations.existing.consent import Consent, ServicesInUseError, ask_to_replace
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.topology_change import write_addresses
@@ -37,6 +37,7 @@ class Request:
         may_delete_disposable: The same, but only if the nodes are disposable.
         replace_services: Whether services that are in use may be replaced without asking.
         start_empty: The databases that may start without data on new machines.
+        erase_disks: The disks that may be erased, each as NODE:DEVICE.
         is_rolling: Whether the run is a step of a change of one node at a time.
     """
 
@@ -49,6 +50,7 @@ class Request:
     may_delete_disposable: bool = False
     replace_services: bool = False
     start_empty: Sequence[str] = ()
+    erase_disks: Sequence[str] = ()
     is_rolling: bool = False
     full: bool = False
     detail: Detail = None
@@ -60,6 +62,7 @@ def bring_up(cluster: Path, request: Request) -> RunSummary:
     workspace = Workspace.open(cluster)
     for name in request.nodes:
         workspace.host(name)
+    disks.refuse_unknown_names(workspace.topology, request.erase_disks)
     data_machines.forget_databases(workspace, request.start_empty)
     if request.may_delete_disposable and workspace.topology.traits.disposable:
         request = replace(request, may_delete=True)
@@ -111,11 +114,11 @@ def apply(workspace: Workspace, request: Request) -> tuple[RunDir, Outcome]:
 def apply_with_consent(workspace: Workspace, request: Request) -> tuple[RunDir, Outcome]:
     """Apply the topology. If that would replace services in use, ask the user first."""
     try:
-        return run_up(workspace, request, Consent(everything=request.replace_services))
+        return run_up(workspace, request, Consent(request.replace_services, disks=request.erase_disks))
     except NewAddressesError as error:
         return apply_with_consent(write_addresses(workspace, error.addresses), request)
     except ServicesInUseError as error:
-        return run_up(workspace, request, ask_to_replace(error))
+        return run_up(workspace, request, replace(ask_to_replace(error), disks=request.erase_disks))
 
 
 def run_up(workspace: Workspace, request: Request, consent: Consent) -> tuple[RunDir, Outcome]:

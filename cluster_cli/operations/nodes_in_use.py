@@ -9,6 +9,7 @@ from cluster_cli.nodes import contact, ssh
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade.losses import refuse_removed_backups
+from cluster_cli.operations.upgrade.safety import reason_needed
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.history import rundir
@@ -22,6 +23,20 @@ def refuse_undrainable(topology: Topology, nodes: Sequence[str]) -> None:
     if idle := [node for node in nodes if node not in serving]:
         reason = "no load balancer sends it requests, and it holds no virtual IP"
         raise ClusterError(f"{idle[0]} cannot be drained", why=reason, hint="see: cluster graph")
+
+
+def refuse_last_copies(workspace: Workspace, nodes: Sequence[str]) -> None:
+    """Raise ClusterError if a drain would stop a copy of data that no other node could stand in for."""
+    groups = (
+        group for group in cluster_of(workspace.topology).members() if group.drained_by and group.has_replicas
+    )
+    affected = [(group, node) for group in groups for node in nodes if node in group.nodes]
+    if not affected:
+        return
+    document = gather(workspace.topology, workspace.inventory)
+    for group, node in affected:
+        if reason := reason_needed(group, document, node, replacing=False):
+            raise ClusterError(f"{node} cannot be drained now", why=reason, hint="see: cluster status")
 
 
 def refuse_primaries(workspace: Workspace, nodes: Sequence[str], *, removing: bool) -> None:

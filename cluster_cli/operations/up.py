@@ -10,7 +10,7 @@ from cluster_cli.base.events import Listener, Step, fan_out
 from cluster_cli.nodes import contact
 from cluster_cli.operations.acme_certificates import order_due
 from cluster_cli.operations.backups import copies, own_files
-from cluster_cli.operations.existing import data_machines
+from cluster_cli.operations.existing import data_machines, disks
 from cluster_cli.operations.existing.consent import Consent, record_consent, require_consent
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import Inspection, inspect_nodes
@@ -122,7 +122,11 @@ def up(
 
         finish_copies(run, reachable)
     inspection = inspect_nodes(run, reachable, [stage.name for stage in stages])
+    disks.require_named(inspection.new_disks, consent.disks)
     replace_services(run, inspection.replaced, consent)
+    for disk in (disk for disk in inspection.new_disks if disk.found):
+        disks.erase(workspace, disk)
+        run.emit(Step(EXISTING, f"erased {disk.use.device}", disk.use.node, keep=True))
     prepare_systems(run, inspection)
     if "ntp" in {stage.name for stage in stages} and (warning := no_upstream_warning(workspace.topology)):
         run.emit(Step("ntp", warning, keep=True))
@@ -130,7 +134,7 @@ def up(
     if prepare_rebuild:
         prepare_rebuild(run, reachable)
     inventory = workspace.render()
-    work = plan_work(run, inventory, inspection.states, full=full or is_rebuild)
+    work = plan_work(run, inventory, inspection.states, full=full or is_rebuild or bool(inspection.new_disks))
     parallel = inspection.all_unused and has_core_per_node(workspace.topology)
     outcome.converged = apply(run, work, stages, reachable, parallel=parallel, debug=debug)
     if outcome.converged.stopped:
@@ -149,6 +153,10 @@ def up(
         from cluster_cli.control.shares.copies import wait_for_shares  # slow to import
 
         wait_for_shares(workspace, reachable)
+    if "pacemaker" in {stage.name for stage in stages} and not outcome.converged.failed:
+        from cluster_cli.control.pacemaker.drbd import wait_for_copies  # slow to import
+
+        wait_for_copies(workspace, reachable, lambda node, text: run.emit(Step("pacemaker", text, node)))
     if "ssh_trust" in {stage.name for stage in stages}:
         contact.trust_authority(workspace, ssh_authority_of(workspace).public_keys("host"))
     if not only or "backup" in {stage.name for stage in stages}:

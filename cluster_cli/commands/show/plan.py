@@ -21,6 +21,8 @@ COLOURS = {"+": "green", "-": "red"}
 # The summary lists the effects on nodes and services in this order, with the most important effect first.
 STYLES = {
     "remove": "bold red",
+    "erase": "bold red",
+    "format": "yellow",
     "create": "green",
     "start": "green",
     "stop": "red",

@@ -13,6 +13,7 @@ from cluster_cli.control.live import (
     ignore_progress,
     refuse_to_apply,
 )
+from cluster_cli.control.pacemaker.drbd import refuse_outdated_copy
 from cluster_cli.control.plan import Plan, refusal_error, refuse_unknown_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.pacemaker.status import PROGRAM, QUERY, PacemakerRow, describe_cluster
@@ -75,6 +76,8 @@ class Switchover:
         if not able:
             message = f"{to or 'no other node'} can{'not' if to else ''} take {live.name} now"
             raise refusal_error(message, "its nodes:", "see: cluster status", lines)
+        if (disk := live.pacemaker.groups[live.name].filesystem) and disk.drbd:
+            refuse_outdated_copy(live.workspace, disk.drbd, able[0])
         return Plan(able[0], f"stop {live.name} on {group['nodes'][0]}, and start it on {able[0]}", lines)
 
     def carry_out(self, live: LiveGroup, plan: Plan) -> None:

@@ -19,15 +19,17 @@ HEADING = "Services in use that `up` will replace, stop or block:"
 
 @dataclass(frozen=True)
 class Consent:
-    """The user's consent to replace services.
+    """The user's consent to replace services, and to erase disks.
 
     Attributes:
         everything: Whether the user agreed to all replacements, with --replace-services.
         shown: The replacements that the user saw and confirmed.
+        disks: The disks that may be erased, each as NODE:DEVICE. `everything` does not cover disks.
     """
 
     everything: bool = False
     shown: Collection[ReplacedService] = field(default=())
+    disks: Collection[str] = ()
 
     def covers(self, replaced: ReplacedService) -> bool:
         """Return whether this service may be replaced."""

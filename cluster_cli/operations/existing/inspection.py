@@ -12,7 +12,7 @@ from cluster_cli.base.node_programs import source_path, with_imports
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
-from cluster_cli.operations.existing import data_machines, databases, logins, releases, servers, services
+from cluster_cli.operations.existing import data_machines, databases, disks, logins, releases, servers, services
 from cluster_cli.operations.removed_nodes import run_on_removed_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state import work
@@ -51,6 +51,7 @@ class Inspection:
         states: For each node, what changed there since the last run (see cluster_node/sent/state.py).
         preparations: For each node, what must be set up before its packages can be installed.
         without_python: The nodes that need an additional Python, and do not have it yet.
+        new_disks: The disks that the run would format.
     """
 
     replaced: tuple[services.ReplacedService, ...] = ()
@@ -58,6 +59,7 @@ class Inspection:
     states: Mapping[str, Any] = field(default_factory=dict)
     preparations: Mapping[str, Sequence[str]] = field(default_factory=dict)
     without_python: tuple[str, ...] = ()
+    new_disks: tuple[disks.NewDisk, ...] = ()
 
     @property
     def all_unused(self) -> bool:
@@ -77,6 +79,8 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
         probes.append("logins")
     if databases.STAGES & set(stages):
         probes.append("databases")
+    if uses := disks.declared_disks(workspace.topology, stages):
+        probes.append("disks")
     prechecks = {name: item for name, item in PRECHECKS.items() if name in stages}
     probes += prechecks
     with run.stage(STAGE, TITLE):
@@ -101,7 +105,8 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
         systems = reports["releases"]
         preparations = {node: releases.preparations(workspace.topology, node, systems[node]) for node in systems}
         without_python = tuple(node for node in systems if systems[node].get("lacks_python"))
-        return Inspection(tuple(replaced), initial_data, reports[STATE], preparations, without_python)
+        new_disks = disks.new_disks(uses, reports.get("disks", {}))
+        return Inspection(tuple(replaced), initial_data, reports[STATE], preparations, without_python, new_disks)
 
 
 def check_databases(workspace: Workspace, reports: Mapping[str, Any]) -> tuple[databases.InitialData, ...]:
@@ -125,6 +130,8 @@ def run_probes(run: Run, nodes: Sequence[str], probes: Sequence[str]) -> dict[st
             return logins.source(), [logins.request(run.workspace.host(node))]
         if name in PRECHECKS:
             return PRECHECKS[name].request(topology, node)
+        if name == "disks":
+            return disks.source(), disks.devices_on(topology, node)
         if name == "servers":
             return probe_source(name), servers.packages_on(topology, node)
         if name == "releases":

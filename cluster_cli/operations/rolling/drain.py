@@ -6,7 +6,7 @@ from functools import partial, reduce
 
 from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.operations.nodes_in_use import refuse_primaries, refuse_undrainable
+from cluster_cli.operations.nodes_in_use import refuse_last_copies, refuse_primaries, refuse_undrainable
 from cluster_cli.operations.rolling.changes import (
     DRAINED,
     Options,
@@ -38,6 +38,7 @@ def set_drained(options: Drain) -> Result:
         refuse_undrainable(workspace.topology, nodes)
         if options.applying:
             refuse_primaries(workspace, nodes, removing=False)
+            refuse_last_copies(workspace, nodes)
     verb = "drain" if drained else "undrain"
     edit = partial(set_value, key=DRAINED, value="true") if drained else partial(remove_value, key=DRAINED)
     to_change = [node for node in nodes if workspace.topology.nodes[node].drained != drained]

@@ -1,6 +1,7 @@
 """Wait until all services on an upgraded or replaced node are healthy, then verify the node."""
 
 import time
+from collections import Counter
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
@@ -49,14 +50,16 @@ def wait_until_healthy(run: Run, node: str, seconds: float = TIMEOUT_SECONDS) ->
     while reasons := list(
         unhealthy_reasons(topology, document := gather(topology, run.workspace.inventory), node)
     ):
-        backlogs = [group.backlog(document) for group in cluster_of(topology).members() if node in group.nodes]
+        backlogs = Counter[str]()
+        for group in (group for group in cluster_of(topology).members() if node in group.nodes):
+            backlogs[group.backlog_unit] += group.backlog(document)
         activity.units = catching_up_units(topology, document, node)
         if (activity.units and activity.has_moved_data()) or backlogs != previous_backlogs:
             previous_backlogs, deadline = backlogs, time.monotonic() + seconds
         if time.monotonic() > deadline:
             message = f"{node} still has unhealthy services after {seconds:g} s without progress"
             raise ClusterError(message, why="; ".join(reasons), hint="see: cluster status")
-        files = f"{count(sum(backlogs), 'file')} left" if any(backlogs) else ""
-        details = ", ".join(filter(None, (files, activity.describe())))
+        left = (f"{count(number, unit)} left" for unit, number in backlogs.items() if number)
+        details = ", ".join(filter(None, (*left, activity.describe())))
         run.emit(Step(WAIT_STAGE, reasons[0] + (f" ({details})" if details else ""), node))
         time.sleep(POLL_SECONDS)

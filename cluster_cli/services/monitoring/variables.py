@@ -217,6 +217,7 @@ def node_exporter_vars(topology: Topology, node: str, roles: Sequence[Role]) -> 
     variables = {name: value for role in roles for name, value in role.variables.items()}
     database, balancer = database_of(topology, node), balancer_of(topology, node)
     address = cluster_addresses(topology)[node]
+    collectors = [name for role in roles for name in role.collectors]
     return {
         **address_vars(topology, "node_exporter", node, NODE_PORT),
         **tls_vars("node_exporter"),
@@ -239,6 +240,7 @@ def node_exporter_vars(topology: Topology, node: str, roles: Sequence[Role]) -> 
         else [],
         "node_exporter_runs": RUNS_FILE if is_monitoring_node(topology, node) else "",
         "node_exporter_textfiles": [file for role in roles for file in role.metrics],
+        **({"node_exporter_collectors": collectors} if collectors else {}),
     }
 
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from cluster_cli.services.pacemaker import fencing
+from cluster_cli.services.pacemaker.drbd import resources as drbd
 from cluster_cli.services.pacemaker.parts import (
     INFINITY,
     Colocation,
@@ -57,7 +58,7 @@ def group_members(
     """Yield the resources of a group, in the order in which they start."""
     if disk := group.filesystem:
         params = {
-            "device": disk.device,
+            "device": drbd.device(topology, disk.drbd) if disk.drbd else disk.device,
             "directory": disk.directory,
             "fstype": disk.type,
             **({"options": disk.options} if disk.options else {}),
@@ -100,7 +101,8 @@ def own_part(topology: Topology, pacemaker: Pacemaker) -> Part:
 def configuration(topology: Topology) -> Part:
     """Return all that the topology puts into the CIB."""
     assert topology.pacemaker
-    return Part(properties=PROPERTIES) + fencing.part(topology) + own_part(topology, topology.pacemaker)
+    base = Part(properties=PROPERTIES) + fencing.part(topology) + drbd.part(topology)
+    return base + own_part(topology, topology.pacemaker)
 
 
 def agents_on(part: Part, node: str) -> list[str]:

@@ -18,6 +18,9 @@ from cluster_cli.services.pacemaker.configuration import (
     configuration,
     units_on,
 )
+from cluster_cli.services.pacemaker.drbd import declarations as drbd
+from cluster_cli.services.pacemaker.drbd.rules import rules as drbd_rules
+from cluster_cli.services.pacemaker.drbd.status import STATUS as DRBD_STATUS
 from cluster_cli.services.pacemaker.fence_drills import drills
 from cluster_cli.services.pacemaker.members import members
 from cluster_cli.services.pacemaker.rules import RULES
@@ -66,6 +69,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     if not pacemaker or node not in pacemaker.nodes:
         return
     yield from fencing.on_node(cluster, node)
+    yield from drbd.on_node(cluster, node)
     device = ["corosync-qdevice"] if pacemaker.quorum_device else []
     yield Role(
         "corosync",
@@ -90,6 +94,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     """Yield Corosync's ports, and those of the groups. The members may connect too, to verify a group."""
     if pacemaker := topology.pacemaker:
         yield from corosync.listeners(topology, pacemaker)
+        yield from drbd.listeners(topology)
         own = (*node_sources(topology, pacemaker.nodes), *node_sources(topology, pacemaker.nodes, "service"))
         sources = (*client_sources(topology), *own)
         for name, group in pacemaker.groups.items():
@@ -109,16 +114,23 @@ def picture(topology: Topology) -> Iterator[Group | Link]:
     for name, group in pacemaker.moving_groups.items():
         path, nodes = ("pacemaker", "groups", name), pacemaker.nodes_of(group)
         line = holder_line("runs on", f'{METRIC}_resource_here{{resource="{name}"}}', nodes)
+        copies = drbd.picture_lines(topology, group.filesystem.drbd if group.filesystem else None)
         addresses = (str(group.address),) if group.address else ()
         yield Group(
-            path, f"Group · {name}", Layer.APPLICATIONS, nodes, group.service or "", addresses, lines=(line,)
+            path,
+            f"Group · {name}",
+            Layer.APPLICATIONS,
+            nodes,
+            group.service or "",
+            addresses,
+            lines=(line, *copies),
         )
         yield Link(path, ("pacemaker",))
         if group.address:
             yield Link(CLIENTS, path)
 
 
-def refuse_vanishing_members(topology: Topology, answers: NodeOutputs, _: ValidSecrets) -> None:
+def refuse_vanishing_members(topology: Topology, answers: NodeOutputs) -> None:
     """Raise ClusterError if a running member is not in the topology. The others would have to fence it."""
     running = {member for reply in answers.values() for member in reply["members"]}
     if unknown := sorted(running - topology.nodes.keys()):
@@ -129,14 +141,21 @@ def refuse_vanishing_members(topology: Topology, answers: NodeOutputs, _: ValidS
         )
 
 
+def check(topology: Topology, answers: NodeOutputs, _: ValidSecrets) -> None:
+    """Raise ClusterError if the topology has dropped a node that the cluster still needs."""
+    refuse_vanishing_members(topology, answers)
+    drbd.refuse_lost_primaries(topology, answers)
+
+
 PACEMAKER = Service(
     name="pacemaker",
     title="Set up Pacemaker",
-    roles=("quorum_device", "fencing", "corosync", "pacemaker"),
+    roles=("quorum_device", "fencing", "drbd", "corosync", "pacemaker"),
     on_node=on_node,
-    rules=(*RULES, fencing.rules),
-    kernels=fencing.kernels,
-    members=members,
+    rules=(*RULES, fencing.rules, drbd_rules),
+    kernels=lambda topology: (*fencing.kernels(topology), *drbd.kernels(topology)),
+    disks=drbd.disks,
+    members=lambda topology: (*members(topology), *drbd.members(topology)),
     listeners=listeners,
     certificates=corosync.certificates,
     secrets=(
@@ -150,12 +169,14 @@ PACEMAKER = Service(
             leak_hint="only the members' addresses pass the firewall; to replace it, see docs/how-to/pacemaker.md",
         ),
         *fencing.SECRETS,
+        drbd.SECRET,
     ),
-    alerts=alerts,
+    alerts=lambda topology, monitoring: (*alerts(topology, monitoring), *drbd.alerts(topology, monitoring)),
     drills=drills,
-    status=(STATUS, GROUPS),
+    status=(STATUS, GROUPS, DRBD_STATUS),
     picture=picture,
-    precheck=Precheck("pacemaker.members", lambda *_: (), refuse_vanishing_members),
+    precheck=Precheck("pacemaker.members", lambda *_: (), check),
+    data_folders=drbd.DATA_FOLDERS,
     needs=("certificates", "shares"),
     data_advice={"pacemaker": "To keep its resources, save `cibadmin --query`, and describe them in the topology"},
     waits_for_peers=("corosync-qdevice",),

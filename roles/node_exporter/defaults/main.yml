@@ -26,3 +26,5 @@ node_exporter_databases: []
 node_exporter_runs: ''
 # Files with metrics of other programs on the node.
 node_exporter_textfiles: []
+# Further collectors of the exporter, such as drbd.
+node_exporter_collectors: []

@@ -120,3 +120,7 @@ argument_specs:
         type: list
         elements: path
         description: Files with metrics of other programs on the node.
+      node_exporter_collectors:
+        type: list
+        elements: str
+        description: Further collectors of the exporter, such as drbd.

@@ -1,0 +1,100 @@
+"""Find the disks that a run would format, and erase those with other data only if the user has named them."""
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from shlex import quote
+from typing import Any
+
+from cluster_cli.base.counts import format_size
+from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.node_programs import source_path
+from cluster_cli.contract.disks import DiskUse
+from cluster_cli.nodes import ssh
+from cluster_cli.render.workspace import Workspace
+from cluster_cli.services import SERVICES
+from cluster_cli.topology.model import Topology
+
+OPTION = "--erase-disk"
+
+
+@dataclass(frozen=True)
+class NewDisk:
+    """A disk that a run would format. `found` has the types of its signatures, and is empty for an empty disk."""
+
+    use: DiskUse
+    size: int
+    found: tuple[str, ...]
+
+    @property
+    def action(self) -> str:
+        """Return the effect for `cluster plan`."""
+        content = f"has {' and '.join(self.found)} on it; needs {OPTION}" if self.found else "empty"
+        verb = "erase" if self.found else "format"
+        return f"{verb} {self.use.device} for {self.use.purpose} ({format_size(self.size)}, {content})"
+
+
+def declared_disks(topology: Topology, stages: Collection[str]) -> list[DiskUse]:
+    """Return the disks of these stages."""
+    return [use for service in SERVICES if service.name in stages for use in service.disks(topology)]
+
+
+def source() -> str:
+    """Return the program that describes the disks in its arguments."""
+    return source_path("cluster_node.base.disks").read_text(encoding="utf-8")
+
+
+def devices_on(topology: Topology, node: str) -> list[str]:
+    """Return the disks that any service uses on a node."""
+    return [use.device for service in SERVICES for use in service.disks(topology) if use.node == node]
+
+
+def new_disks(uses: Sequence[DiskUse], reports: Mapping[str, Mapping[str, Any]]) -> tuple[NewDisk, ...]:
+    """Return the disks that are not set up yet. Raises ClusterError if one of them cannot be used.
+
+    Args:
+        reports: The output of cluster_node/base/disks.py, by node. It lacks the nodes that the run leaves out.
+    """
+    found, owners = [], dict[tuple[str, str], DiskUse]()
+    for use in (use for use in uses if use.node in reports):
+        disk = reports[use.node][use.device]
+        other = owners.setdefault((use.node, disk["device"]), use)
+        if other is use and list(use.signature) in disk["signatures"]:
+            continue
+        if obstacle := disk["obstacle"] if other is use else f"is also the disk of {other.purpose}":
+            raise ClusterError(
+                f"{use.device} cannot be used for {use.purpose}; nothing was changed",
+                where=use.node,
+                why=f"it {obstacle}",
+                hint=f"choose another disk in the topology; to list them: cluster exec -n {use.node} -- lsblk",
+            )
+        found.append(NewDisk(use, disk["size"], tuple(dict.fromkeys(kind for kind, _ in disk["signatures"]))))
+    return tuple(found)
+
+
+def refuse_unknown_names(topology: Topology, named: Collection[str]) -> None:
+    """Raise ClusterError (exit 2) if the user has named a disk that the topology does not use."""
+    known = [use.name for service in SERVICES for use in service.disks(topology)] if named else []
+    if unknown := [name for name in named if name not in known]:
+        hint = f"choose from: {', '.join(known)}" if known else f"remove {OPTION}"
+        raise ClusterError(f"the topology formats no disk {unknown[0]}", hint=hint, code=Exit.USAGE)
+
+
+def require_named(disks: Sequence[NewDisk], named: Collection[str]) -> None:
+    """Raise ClusterError (exit 6) if a disk has data, and the user has not named it. --yes is not enough."""
+    if missing := [disk for disk in disks if disk.found and disk.use.name not in named]:
+        options = " ".join(f"{OPTION} {disk.use.name}" for disk in disks if disk.found)
+        raise ClusterError(
+            f"{'a disk is' if len(missing) == 1 else f'{len(missing)} disks are'} not empty; nothing was changed",
+            where=", ".join(dict.fromkeys(disk.use.node for disk in missing)),
+            why="\n         ".join(f"{disk.use.name} has {' and '.join(disk.found)} on it" for disk in missing),
+            hint=f"choose an empty disk in the topology, or destroy that data with: cluster up {options}",
+            code=Exit.SERVICES_IN_USE,
+        )
+
+
+def erase(workspace: Workspace, disk: NewDisk) -> None:
+    """Remove all signatures from a disk. wipefs refuses a disk that is in use. Raises ClusterError."""
+    result = ssh.run(workspace.host(disk.use.node), f"wipefs --all {quote(disk.use.device)}", timeout=120)
+    if result.rc:
+        message, hint = f"{disk.use.device} could not be erased", "fix the cause, then run the same command again"
+        raise ClusterError(message, where=disk.use.node, why=result.err.strip(), hint=hint, code=result.exit_code)

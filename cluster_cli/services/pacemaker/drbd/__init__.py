@@ -1,0 +1,1 @@
+"""DRBD under a group of Pacemaker: two nodes with a replicated file system."""

@@ -1,0 +1,34 @@
+# A web server whose files DRBD replicates between two nodes. Pacemaker runs it on the node that has the current copy.
+# Run `cluster up`, then try `cluster switchover web` and `cluster drill pacemaker/web/node-killed`.
+name: {name}
+provider: podman # for your own machines: `existing`, with each node's address and its management controller
+
+network:
+  subnet: {net}.0/24
+
+firewall:
+  enabled: false # only to make the lab faster; without KVM, the firewall needs QEMU's slow emulation
+
+nodes:
+  n[1:2]: {disks: {data: {size: 1g}}} # DRBD is part of the kernel, so the lab gives these nodes their own
+  q1: {}
+
+system:
+  packages: [nginx-light]
+
+pacemaker:
+  nodes: [n1, n2]
+  quorum_device: q1 # or a third member
+  token: 10s # for slow lab nodes; remove it on your own machines
+  fencing:
+    ipmi: {} # the lab emulates a management controller for each member
+  drbd:
+    data:
+      nodes: [n1, n2]
+      disk: /dev/disk/by-id/lab-data # must be empty; `cluster plan` shows each disk that would be formatted
+  groups:
+    web:
+      filesystem: {drbd: data, directory: /var/www/html}
+      address: {net}.100
+      service: nginx
+      ports: [80]
