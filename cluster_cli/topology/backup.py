@@ -83,7 +83,10 @@ class Keep(Model):
 class FileSet(Model):
     """A set of files that are backed up together, such as a web site or configuration files."""
 
-    nodes: NodeList = Field(description="Nodes that have the files. Each node is backed up separately.")
+    nodes: NodeList = Field(
+        description="Nodes that have the files. Each node is backed up separately, unless the files are in the "
+        "file system of a Pacemaker group: those are backed up on the node that runs the group."
+    )
     paths: Annotated[tuple[BackupPath, ...], Field(min_length=1, max_length=100)] = Field(
         description="Files and directories to back up. Other file systems that are mounted below them are not "
         "included. A path can have the wildcards `*`, `?` and `[...]`, which the node expands at each backup."

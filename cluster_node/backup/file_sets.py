@@ -26,7 +26,7 @@ def fetch(settings: Settings, file_set: FileSet, repository: Repository) -> dict
     with hold_lock(f"files-{name}", wait=False):
         _, others = repository.snapshots()
         repository.forget([snapshot for snapshot, tags in others if f"files:{name}" in tags])
-        copies = (copy_snapshot if is_snapshot(file_set) else copy_all)(settings, file_set, repository)
+        copies = (copy_from_any if has_one_copy(file_set) else copy_all)(settings, file_set, repository)
         totals = {key: sum(getattr(copy, key) for copy in copies) for key in ("bytes", "stored", "seconds")}
         slowest = results.summarize_backup(max(copies, key=lambda copy: copy.seconds))
         results.update(name, FILES, good={**slowest, **totals}, bad=None)
@@ -38,6 +38,11 @@ def fetch(settings: Settings, file_set: FileSet, repository: Repository) -> dict
 def is_snapshot(file_set: FileSet) -> bool:
     """Return whether the file set is a service's snapshot. A snapshot from any one node has all of the data."""
     return "program" in file_set
+
+
+def has_one_copy(file_set: FileSet) -> bool:
+    """Return whether one node's copy is the whole backup: a snapshot, or files that move between the nodes."""
+    return is_snapshot(file_set) or bool(file_set.get("moves"))
 
 
 def copy_all(settings: Settings, file_set: FileSet, repository: Repository) -> list[Backup]:
@@ -53,8 +58,8 @@ def copy_all(settings: Settings, file_set: FileSet, repository: Repository) -> l
     return copies
 
 
-def copy_snapshot(settings: Settings, file_set: FileSet, repository: Repository) -> list[Backup]:
-    """Copy a snapshot from the first node that can write one. If all nodes fail, raise RefusedError."""
+def copy_from_any(settings: Settings, file_set: FileSet, repository: Repository) -> list[Backup]:
+    """Copy from the first node that can send the data. If all nodes fail, raise RefusedError."""
     errors = []
     for node in file_set["nodes"]:
         try:
@@ -91,7 +96,7 @@ def select_expired(settings: Settings, file_set: FileSet, repository: Repository
     """
     backups, _ = repository.snapshots()
     name, expired = file_set["name"], list[Backup]()
-    for node in {"" if is_snapshot(file_set) else copy.node for copy in list_copies(backups, name)}:
+    for node in {"" if has_one_copy(file_set) else copy.node for copy in list_copies(backups, name)}:
         tags = [f"files:{name}", *([f"node:{node}"] if node else []), f"kind:{FILES}"]
         kept_snapshots = repository.snapshots_to_keep(tags, settings["keep"])
         expired += [copy for copy in list_copies(backups, name, node) if kept_snapshots.isdisjoint(copy.snapshots)]
@@ -122,8 +127,8 @@ def send(repository: Repository, name: str, id_or_node: str, target: IO[bytes]) 
 
 
 def last_copies(backups: Iterable[Backup], file_set: FileSet) -> list[Backup]:
-    """Return the last copy from every node, or the last snapshot. Raises RefusedError if any is missing."""
-    if is_snapshot(file_set):
+    """Return the last copy from every node, or the last of all. Raises RefusedError if any is missing."""
+    if has_one_copy(file_set):
         if copies := list_copies(backups, file_set["name"]):
             return copies[-1:]
         raise RefusedError(f"there is no copy of `{file_set['name']}`")

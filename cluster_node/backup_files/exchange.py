@@ -230,6 +230,8 @@ def run_step(step: str, name: str, *, absent: bool = False) -> State | dict[str,
     settings = read_json(SETTINGS_FILE)
     if name not in settings["sets"]:
         raise RefusedError(f"this node has no file set named `{name}`")
+    if step != "look" and (mount := settings.get("mounts", {}).get(name)) and not is_mount_point(mount):
+        raise RefusedError(f"{mount} is not mounted on this node")
     paths = settings["sets"][name] if step == "receive" else resolve(name, settings["sets"][name])
     paths = [path for path in paths if not absent or not os.path.lexists(path)]
     if step == "put":

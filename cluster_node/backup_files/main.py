@@ -44,6 +44,8 @@ class FilesHandler(RequestHandler):
         paths = self.settings["sets"].get(name)
         if path != "/files" or paths is None:
             self.send_json(404, {"why": "this node has no file set with that name"})
+        elif (mount := self.settings.get("mounts", {}).get(name)) and not os.path.ismount(mount):
+            self.send_json(409, {"why": f"{mount} is not mounted here"})
         elif name in self.settings["programs"]:
             self.send_snapshot(self.settings["programs"][name])
         else:

@@ -5,7 +5,7 @@ A file set is a named group of paths on nodes (`backup.files` in the topology).
 
 import shutil
 import subprocess
-from contextlib import nullcontext, suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from pathlib import Path
 from tempfile import TemporaryFile
 from threading import Thread
@@ -19,6 +19,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.control.backup_nodes import BACKUP_PROGRAM, list_backups
 from cluster_cli.control.database.exchange import start_piped
+from cluster_cli.control.pacemaker.files import mounting_node, service_paused
 from cluster_cli.nodes import ssh
 from cluster_cli.nodes.step_result import parse_step_result
 from cluster_cli.operations.backups.bundle import refuse_not_empty
@@ -28,6 +29,7 @@ from cluster_cli.operations.backups.stopped_services import service_stopped
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_run
 from cluster_cli.topology.backup import FileSet
+from cluster_cli.topology.moving_files import owning_group
 
 EXCHANGE_PROGRAM = "python3 -I /usr/local/lib/cluster/files-exchanger"
 STEP_SECONDS = 3600.0
@@ -42,6 +44,25 @@ def file_set(workspace: Workspace, name: str) -> FileSet:
     return workspace.topology.backup.files[name]
 
 
+def group_of(workspace: Workspace, files: FileSet) -> str:
+    """Return the Pacemaker group in whose file system the files are; empty if they do not move between nodes."""
+    owner = None if isinstance(files, Snapshots) else owning_group(workspace.topology, files)
+    return owner[0] if owner else ""
+
+
+def current_nodes(workspace: Workspace, files: FileSet) -> tuple[str, ...]:
+    """Return the nodes that have the files now."""
+    return (
+        (mounting_node(workspace, group, files.nodes),) if (group := group_of(workspace, files)) else files.nodes
+    )
+
+
+def users_stopped(workspace: Workspace, hosts: list[Host], files: FileSet) -> AbstractContextManager[None]:
+    """Return a context in which the service of the files is stopped, if they have one."""
+    group = group_of(workspace, files)
+    return service_paused(workspace, group, hosts[0]) if group else service_stopped(hosts, files)
+
+
 def selected_backups(workspace: Workspace, source: Host, name: str, request: RestoreRequest) -> BackupIds:
     """Return the id of the backup to restore, by node.
 
@@ -49,12 +70,12 @@ def selected_backups(workspace: Workspace, source: Host, name: str, request: Res
     Raises ClusterError if there is no backup.
 
     Some file sets consist of snapshots of a service's data. For those, only one backup is returned, because one
-    snapshot holds the data of all the service's nodes.
+    snapshot holds the data of all the service's nodes. The same holds for files that move with a Pacemaker group.
     """
     reply = list_backups((source,))[source.name]
     rows = [backup for backup in reply["backups"] if backup["kind"] == "files" and backup["files"] == name]
     rows = [row for row in rows if request.backup in (None, row["id"])]
-    if isinstance(file_set(workspace, name), Snapshots):
+    if isinstance(files := file_set(workspace, name), Snapshots) or group_of(workspace, files):
         rows = rows[-1:]
     if rows:
         return {row["node"]: row["id"] for row in rows}
@@ -160,8 +181,8 @@ def restore_in_place(
     """
     source, files = source_node(workspace, request), file_set(workspace, name)
     backups = selected_backups(workspace, source, name, request)
-    if isinstance(files, Snapshots):
-        backups = dict.fromkeys(files.nodes, *backups.values())
+    if isinstance(files, Snapshots) or group_of(workspace, files):
+        backups = dict.fromkeys(current_nodes(workspace, files), *backups.values())
     hosts = [workspace.host(node) for node in files.nodes if node in backups]
     result: dict[str, Any] = {"copies": backups, "nodes": [host.name for host in hosts]}
     if request.dry:
@@ -184,7 +205,7 @@ def restore_in_place(
                     source, host, name, backups[host.name], f"{prefix}{EXCHANGE_PROGRAM} receive {selection}"
                 )
             prepare_empty_members(hosts, files)
-        with run.stage("exchange", f"Replace the files of {name}"), service_stopped(hosts, files):
+        with run.stage("exchange", f"Replace the files of {name}"), users_stopped(workspace, hosts, files):
             results = {host.name: run_step(host, "put", selection) for host in hosts}
     result["aside"] = {node: node_result["aside"] for node, node_result in results.items()}
     if isinstance(files, Snapshots) and files.restore_note:
@@ -233,12 +254,12 @@ def run_on_all(workspace: Workspace, name: str, step: str, title: str) -> Restor
     If the file set consists of a service's snapshots, that service is stopped during the step `undo`.
     """
     files = file_set(workspace, name)
-    hosts = [workspace.host(node) for node in files.nodes]
+    hosts = [workspace.host(node) for node in current_nodes(workspace, files)]
     arguments = {"database": name, "step": step}
     with (
         record_run(workspace, "restore", [step], arguments=arguments) as run,
         run.stage(step, title),
-        service_stopped(hosts, files) if step == "undo" else nullcontext(),
+        users_stopped(workspace, hosts, files) if step == "undo" else nullcontext(),
     ):
         results = {host.name: run_step(host, step, name) for host in hosts}
     return RestoreResult(name, "", False, {"nodes": results})

@@ -9,6 +9,7 @@ from cluster_cli.services.backup.variables import user_file_sets
 from cluster_cli.topology.backup import OWN_FILES
 from cluster_cli.topology.database_copies import backed_up_databases, databases_backed_up_by
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.moving_files import owning_group
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 from cluster_node.backup_files.patterns import is_excluded, is_pattern, matches
 
@@ -161,6 +162,26 @@ def check_file_excludes(topology: Topology) -> Iterator[Problem]:
                 yield Problem(field_path, f"{exclude} leaves nothing of {emptied[0]}", hint)
 
 
+def check_moving_files(topology: Topology) -> Iterator[Problem]:
+    """Report file sets that could not follow the group whose file system they are in."""
+    for name, file_set in user_file_sets(topology).items():
+        if not (topology.pacemaker and (owner := owning_group(topology, file_set))):
+            continue
+        (group, mount), field_path = owner, ("backup", "files", name)
+        nodes = topology.pacemaker.nodes_of(topology.pacemaker.groups[group])
+        if {*nodes} != {*file_set.nodes}:
+            message = f"the files move with the group {group}"
+            yield Problem((*field_path, "nodes"), message, f"list its nodes: {', '.join(nodes)}")
+        for i, path in enumerate(file_set.paths):
+            if path == mount:
+                yield Problem(
+                    (*field_path, "paths", i), "a restore cannot replace a mount point", f"write {mount}/*"
+                )
+            elif not PurePosixPath(path).is_relative_to(mount):
+                message = f"{path} does not move with the group {group}, unlike {mount}"
+                yield Problem((*field_path, "paths", i), message, "put it into another entry of `backup.files`")
+
+
 def fixed_start(path: str) -> str:
     """Return the parts of a path before its first wildcard."""
     return "/".join(takewhile(lambda part: not is_pattern(part), path.split("/")))
@@ -179,4 +200,5 @@ RULES = (
     check_file_paths,
     check_file_patterns,
     check_file_excludes,
+    check_moving_files,
 )

@@ -16,6 +16,7 @@ from cluster_cli.topology.databases import DOORBELL_PORT, Database
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.moving_files import owning_group
 from cluster_cli.topology.names import domain_id
 from cluster_cli.topology.platforms import platform_of
 from cluster_cli.topology.stores import Store
@@ -83,6 +84,11 @@ def backup_files_vars(topology: Topology, node: str) -> dict[str, Any]:
         for name, file_set in topology.backup.files.items()
         if node in file_set.nodes and file_set.exclude
     }
+    mounts = {
+        name: owner[1]
+        for name, file_set in user_file_sets(topology).items()
+        if node in file_set.nodes and (owner := owning_group(topology, file_set))
+    }
     return {
         "backup_files_address": str(cluster_addresses(topology)[node]),
         "backup_files_port": FILES_PORT,
@@ -95,6 +101,7 @@ def backup_files_vars(topology: Topology, node: str) -> dict[str, Any]:
             if node in file_set.nodes
         },
         **({"backup_files_excludes": excludes} if excludes else {}),
+        **({"backup_files_mounts": mounts} if mounts else {}),
         **({"backup_files_programs": programs} if programs else {}),
     }
 
@@ -141,6 +148,7 @@ def file_set_for_role(topology: Topology, backup: Backup, name: str, file_set: F
         "nodes": [{"name": node, "address": str(cluster_addresses(topology)[node])} for node in file_set.nodes],
         "fetched": file_set.fetched or backup.schedule.files,
         **({"program": file_set.program} if isinstance(file_set, Snapshots) else {}),
+        **({"moves": True} if name in user_file_sets(topology) and owning_group(topology, file_set) else {}),
     }
 
 

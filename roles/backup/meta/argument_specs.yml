@@ -171,6 +171,9 @@ argument_specs:
             type: str
             required: true
             description: Schedule of backups, as a systemd calendar event.
+          moves:
+            type: bool
+            description: Whether only one of the nodes has the files at a time. False by default.
           program:
             type: str
             description: Program that tests the service's snapshots. Omit it if the set consists of plain files.

@@ -13,3 +13,5 @@ backup_files_excludes: {}
 # Some sets back up a service, such as etcd, with snapshots. This maps the name of each such set to the cluster_node module that
 # creates and restores the snapshots.
 backup_files_programs: {}
+# The mount point of each set whose file system moves between nodes, for example {web: /srv/web}.
+backup_files_mounts: {}

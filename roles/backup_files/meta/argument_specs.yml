@@ -28,3 +28,6 @@ argument_specs:
       backup_files_programs:
         type: dict
         description: For each set that backs up a service such as etcd, the cluster_node module that creates and restores its snapshots.
+      backup_files_mounts:
+        type: dict
+        description: For each set whose file system moves between nodes, its mount point. Only the node that has it sends the files.
