@@ -30,10 +30,17 @@ switch_off() {
     return 1
 }
 
-switch_on() {
+start() {
     engine start "$container" >/dev/null && return
     engine container cleanup "$container" >/dev/null 2>&1 || true # podman may still hold the node's address
     engine start "$container" >/dev/null
+}
+
+# At each start, the engine mounts its own files over those of the node. A guest does not see them.
+switch_on() {
+    start || return
+    exec 9>&-
+    engine exec "$container" sh -c '[ -n "${CLUSTER_GUEST:-}" ] || umount /etc/hosts /etc/hostname' >/dev/null
 }
 
 shift
