@@ -84,7 +84,8 @@ def holders(lab: Stack) -> list[str]:
 
 class TestPowerSwitches:
     @pytest.fixture(scope="class")
-    def lab(self, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
+    @classmethod
+    def lab(cls, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
         folder = new_lab(tmp_path_factory.mktemp("power"), POWER)
         Secrets.open(folder / "secrets.yml", "fencing-power").update(lambda _: SECRETS)
         try:
@@ -105,12 +106,12 @@ class TestPowerSwitches:
     def test_verification_says_that_a_password_may_be_wrong(self, lab: Stack) -> None:
         lab.on("n1", "cd /etc/cluster/fencing/passwords && cp -a . /run/right && for f in *; do echo no >$f; done")
         try:
-            done = cluster("verify", lab.folder, "-o", "json")
+            done = cluster("verify", lab.folder, "-n", "n1", "--plain")
         finally:
             lab.on("n1", "cp -a /run/right/. /etc/cluster/fencing/passwords")
         assert done.code == 5, done
-        assert f"refuses the login: the password may be wrong (the secret {LAB_SECRET})" in done.out
-        assert "the password may be wrong (the secret rack_password" in done.out
+        assert f"refuses the login: the password may be wrong (the secret {LAB_SECRET})" in done.out + done.err
+        assert "the password may be wrong (the secret rack_password" in done.out + done.err
 
     def test_a_drill_proves_a_device(self, lab: Stack) -> None:
         lab.settle(300)
@@ -159,7 +160,8 @@ class TestPowerSwitches:
 
 class TestSbd:
     @pytest.fixture(scope="class")
-    def lab(self, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
+    @classmethod
+    def lab(cls, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
         folder = new_lab(tmp_path_factory.mktemp("sbd"), SBD)
         try:
             yield Stack(folder, cluster("up", folder, "-o", "json", timeout=SECONDS))
