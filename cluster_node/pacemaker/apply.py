@@ -29,15 +29,15 @@ def look(text: str) -> Row:
     request = json.loads(text)
     wanted = ET.fromstring(request["configuration"])  # noqa: S314  # written by `cluster`
     if not shutil.which("crm_mon") or not (state := cluster_state()):
-        actions = [f"Start {item.get('id')}" for item in merge.child(wanted, "resources")]
-        return {"actions": actions or ["Form the cluster"], "diff": "", "additions": []}
+        actions = [f"start {item.get('id')}" for item in merge.child(wanted, "resources")]
+        return {"actions": actions or ["form the cluster"], "diff": "", "additions": []}
     live = cib.read()
     new = merge.with_standby(merge.merged(live, wanted), request["standby"])
     rows = list(difflib.unified_diff(cib.lines(live), cib.lines(new), "CIB", "CIB", lineterm="", n=2))
     if rows:
         cib.verify(new)
-    actions = [f"Forget node {node}" for node in former_members(state, request)]
-    actions += [f"Retry {name}" for name in to_retry(state, wanted)]
+    actions = [f"forget node {node}" for node in former_members(state, request)]
+    actions += [f"retry {name}" for name in to_retry(state, wanted)]
     actions += cib.simulate(new) if rows else []
     return {"actions": actions, "diff": "\n".join(rows), "additions": list(merge.additions(new))}
 
@@ -61,7 +61,7 @@ def change(text: str) -> Row:
         live, merge.with_standby(merge.merged(live, wanted), merge.drained_nodes(live) & {*request["standby"]})
     )
     for name in to_retry(before, wanted):
-        run("crm_resource", "--cleanup", "--resource", name)
+        run("crm_resource", "--refresh", "--resource", name)
     check_result(original, before, cib.settle(), wanted)
     put_on_standby(request["standby"], wanted)
     return result
@@ -130,7 +130,7 @@ def check_result(original: ET.Element, before: Row, after: Row, wanted: ET.Eleme
         own = merge.child(original, "configuration")
         cib.push(live, merge.merged(live, merge.owned_part(own)))
         for name in harmed:
-            run("crm_resource", "--cleanup", "--resource", name)
+            run("crm_resource", "--refresh", "--resource", name)
         states = cib.settle()["resources"]
         runs = all(states.get(name, {}).get("state") == "running" for name in harmed)
         message += (
@@ -158,10 +158,10 @@ def put_on_standby(nodes: list[str], wanted: ET.Element) -> None:
 def homeless(state: Row, actions: list[str]) -> list[str]:
     """Return the resources of one node that would stop, and the clones that would lose their promoted instance."""
     steps = [(words[0], words[1].partition(":")[0], words) for words in map(str.split, actions)]
-    promoted = {name for verb, name, _ in steps if verb == "Promote"}
-    stopped = {name for verb, name, _ in steps if verb == "Stop"}
+    promoted = {name for verb, name, _ in steps if verb == "promote"}
+    stopped = {name for verb, name, _ in steps if verb == "stop"}
     demoted = {
-        name for verb, name, words in steps if verb in ("Stop", "Demote") and "Promoted" in words
+        name for verb, name, words in steps if verb in ("stop", "demote") and "Promoted" in words
     } - promoted
     return [
         name

@@ -59,10 +59,11 @@ def verify(cib: ET.Element) -> None:
 
 
 def simulate(cib: ET.Element) -> list[str]:
-    """Return the actions that Pacemaker would take with a CIB, such as "Move web-address ( n1 -> n2 )"."""
+    """Return the actions that Pacemaker would take with a CIB, such as "move web-address ( n1 -> n2 )"."""
     with as_file(cib) as path:
         summary = run("crm_simulate", "--run", "--xml-file", path).partition("Transition Summary:")[2]
-    return [" ".join(line.split()) for line in re.findall(r"^\s*\* (.*)$", summary, re.MULTILINE)]
+    rows = re.findall(r"^\s*\* (\S+)(.*)$", summary, re.MULTILINE)
+    return [" ".join([verb.lower(), *rest.split()]) for verb, rest in rows]
 
 
 def push(live: ET.Element, new: ET.Element) -> None:

@@ -1,6 +1,7 @@
 """Read this node's view of the cluster from crm_mon and Corosync."""
 
 import re
+from collections.abc import Iterator
 from typing import Any
 from xml.etree import ElementTree as ET
 
@@ -10,6 +11,7 @@ Row = dict[str, Any]
 SECONDS = 10
 FENCE_EVENTS = 10  # only the latest are reported
 NODE_STATES = ("unclean", "pending", "shutdown", "maintenance", "standby", "online")  # the first that applies
+REFUSING_CODES = ("2", "5")  # of an agent: invalid parameter, not installed
 ACTIVE_ROLES = ("Started", "Promoted", "Unpromoted")
 
 
@@ -73,7 +75,7 @@ def parse_monitor(text: str) -> Row:
         "coordinator": coordinator.get("name"),
         "nodes": nodes,
         "resources": {item.attrib["id"]: resource(item, nodes) for item in root.iterfind("resources/*")},
-        "failures": [failure(root, item) for item in root.iterfind("failures/failure")],
+        "failures": [*(failure(root, item) for item in root.iterfind("failures/failure")), *refusals(root)],
         "fencing": sorted(events, key=lambda event: event["at"] or "~")[-FENCE_EVENTS:],
         "fencing_enabled": root.find("summary/cluster_options[@stonith-enabled='false']") is None,
     }
@@ -135,6 +137,22 @@ def failure(root: ET.Element, item: ET.Element) -> Row:
         "at": item.get("last-rc-change", ""),
         "barred": 0 < limit <= count,
     }
+
+
+def refusals(root: ET.Element) -> Iterator[Row]:
+    """Yield the failed probes of resources that run nowhere. Pacemaker does not list them as failures."""
+    running = {item.attrib["id"].partition(":")[0] for item in root.iterfind("resources//resource[node]")}
+    for node in root.iterfind("node_history/node"):
+        for history in (history for history in node if history.get("id") not in running):
+            for item in history.findall("operation_history[@task='probe']")[-1:]:
+                if item.get("rc") in REFUSING_CODES:
+                    where = {"resource": history.get("id"), "node": node.get("name"), "action": "probe"}
+                    yield {
+                        **where,
+                        "reason": item.get("rc_text"),
+                        "at": item.get("last-rc-change", ""),
+                        "barred": True,
+                    }
 
 
 def fence_event(item: ET.Element) -> Row:

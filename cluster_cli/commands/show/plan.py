@@ -1,5 +1,6 @@
 """Print the output of `cluster plan`: a summary grouped by effect, followed by the changes with their diffs."""
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
@@ -19,6 +20,7 @@ MAX_NODES_SHOWN = 5
 INCOMPLETE = "the plan is incomplete, because not everything could be checked"
 COLOURS = {"+": "green", "-": "red"}
 # The summary lists the effects on nodes and services in this order, with the most important effect first.
+PLACE = re.compile(r"(\S+) \( (.+) \).*")  # an action can name its own nodes: "move web ( n1 -> n2 )"
 STYLES = {
     "remove": "bold red",
     "erase": "bold red",
@@ -92,9 +94,11 @@ def effect_rows(changes: Sequence[Change]) -> Iterator[tuple[Cell, ...]]:
     """Yield a row for each effect, such as a restart, with the nodes and the affected service or task."""
     nodes: dict[tuple[str, str], list[str]] = {}
     for change in changes:
-        verb, _, subject = change.action.partition(" ")
-        key = (verb, subject) if verb else ("change", f"{change.stage}: {change.task}")
-        nodes.setdefault(key, []).append(change.node)
+        for action in change.action.split("; "):
+            verb, _, subject = action.partition(" ")
+            place = PLACE.fullmatch(subject)
+            key = (verb, place[1] if place else subject) if verb else ("change", f"{change.stage}: {change.task}")
+            nodes.setdefault(key, []).append(place[2] if place else change.node)
     for (verb, subject), names in sorted(nodes.items(), key=lambda row: effect_rank(row[0][0])):
         node_names = abbreviate_names(tuple(sorted(set(names))), MAX_NODES_SHOWN)
         yield Text(f"  {verb}", style=STYLES.get(verb, "")), node_names, subject
@@ -128,5 +132,6 @@ def section_lines(heading: str, changes: Sequence[Change]) -> Iterator[Text]:
     """Yield a heading, then each change with its diff."""
     yield Text(heading, style="bold")
     for change in changes:
-        yield Text(f"  {change.stage}: {change.task}" + f" ({change.action})" * bool(change.action))
+        is_single = bool(change.action) and "; " not in change.action  # the diff lists several actions
+        yield Text(f"  {change.stage}: {change.task}" + f" ({change.action})" * is_single)
         yield from (Text(f"      {line}", style=COLOURS.get(line[:1], "")) for line in change.diff.splitlines())

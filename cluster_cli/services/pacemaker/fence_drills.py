@@ -30,7 +30,7 @@ class Proof:
 
 def proofs(topology: Topology) -> dict[str, Proof]:
     """Return the proofs by the name of their drill target, such as "fencing/n1-ipmi"."""
-    (nodes, fencing), found, result = fencing_of(topology), devices(topology), {}
+    (nodes, fencing), found, result = fencing_of(topology), devices(topology), dict[str, Proof]()
     by_id = {device.id: device for device in found}
     for node in nodes:
         listed = [tuple(level.devices) for level in levels(fencing, found, node)]

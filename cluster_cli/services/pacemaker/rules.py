@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
+from functools import wraps
 
 from cluster_cli.contract.members import majority
 from cluster_cli.contract.service import Rule
@@ -172,7 +173,7 @@ def check_units_are_free(topology: Topology, pacemaker: Pacemaker) -> Iterator[P
 
 def in_section(check: Callable[[Topology, Pacemaker], Iterable[Problem]]) -> Rule:
     """Return a rule that applies if the topology has the section."""
-    return lambda topology: check(topology, topology.pacemaker) if topology.pacemaker else ()
+    return wraps(check)(lambda topology: check(topology, topology.pacemaker) if topology.pacemaker else ())
 
 
 CHECKS = (

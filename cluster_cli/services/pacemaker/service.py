@@ -31,7 +31,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.sources import client_sources, node_sources
 
 REPORTER = "cluster-pacemaker-metrics"
-KEY_BYTES = 192  # Corosync wants at least 128
+KEY_BYTES = 128  # the least that Corosync accepts
 
 
 @cached_per_topology

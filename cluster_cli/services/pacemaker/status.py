@@ -96,7 +96,8 @@ def describe_groups(topology: Topology, outcomes: Mapping[str, Outcome]) -> dict
     """Return the state of each group that runs on one node."""
     cluster, rows = describe_cluster(topology, outcomes), dict[str, GroupRow]()
     for name in topology.pacemaker.moving_groups if topology.pacemaker else ():
-        views = {node: outcomes[node].json({}).get("resources", {}).get(name, {}) for node in cluster["nodes"]}
+        replies: dict[str, Any] = {node: outcomes[node].json({}) for node in cluster["nodes"]}
+        views = {node: reply.get("resources", {}).get(name, {}) for node, reply in replies.items()}
         row = cluster["resources"].get(name, {})
         rows[name] = {
             "primary": row["nodes"][0] if len(row.get("nodes", ())) == 1 else None,
@@ -144,6 +145,8 @@ def resource_problems(topology: Topology, row: PacemakerRow, member: str) -> Ite
         for item in part.resources
         if "target-role" in {*item.meta, *(item.clone or ())}
     }
+    if missing := [item.id for item in part.resources if not {item.id, clone_id(item.id)} & {*row["resources"]}]:
+        yield StatusProblem(f"Pacemaker does not have {', '.join(missing)} yet", "cluster up")
     for name, resource in row["resources"].items():
         state = resource["state"]
         is_intended = state == "disabled" and name in {*meant_to_stop, *row["added_by_hand"]}

@@ -3,6 +3,8 @@
 name: {name}
 provider: podman # for your own machines: `existing`, with each node's address and its management controller
 
+lab: {release: trixie}
+
 network:
   subnet: {net}.0/24
 
@@ -22,3 +24,5 @@ pacemaker:
       service: nginx # any systemd unit
       ports: [80]
       # filesystem: {device: /dev/disk/by-label/web, directory: /srv/web} # a disk that the nodes share
+
+slo: {outage: 30s, failed_requests: 100} # for drills; the group is down from a fault until its node is fenced

@@ -24,9 +24,11 @@ __pacemaker_files: >-
   {%- for suffix, text in [('', value), ('.sign', value | md5)] -%}
   {%- set _ = files.append({
     'path': '/var/lib/pacemaker/lrm/secrets/' ~ row.resource ~ '/' ~ row.parameter ~ suffix,
-    'content': text, 'mode': '0600', 'secret': true,
+    'content': text, 'mode': '0600', 'secret': true, 'validate': __pacemaker_check_secret,
   }) -%}
   {%- endfor -%}
   {%- endfor -%}
   {{ files }}
 __pacemaker_newline: "\n"
+__pacemaker_check_secret: >-
+  sh -c 'test $(wc -c <%s) -lt 255 -a $(wc -l <%s) = 0 || { echo "Pacemaker reads only one line of 254 bytes of a secret" >&2; exit 1; }'

@@ -91,6 +91,8 @@ def main() -> None:
     )
     # Remove the source from the parameters, because Ansible would send it back with the result.
     code, output, errors = run(module.params.pop("source"), module.params["arguments"])
+    if code and module.params["output_as_report"]:
+        module.fail_json(msg=errors)
     if code:
         module.fail_json(msg=f"the program exited with code {code}", rc=code, stdout=output, stderr=errors)
     if module.params["output_as_report"]:
