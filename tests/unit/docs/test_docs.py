@@ -4,6 +4,7 @@ import re
 import shlex
 import tomllib
 from collections.abc import Iterator
+from contextlib import chdir
 from pathlib import Path
 
 import click
@@ -203,6 +204,16 @@ def test_the_picture_of_the_lab_is_up_to_date(tmp_path: Path) -> None:
         main(["graph", str(ROOT / "inventories/lab"), "-f", "svg", "-w", str(tmp_path / "lab.svg")])
     command = "run: cluster graph inventories/lab -f svg -w docs/pictures/lab.svg"
     assert (tmp_path / "lab.svg").read_text() == (DOCS / "pictures" / "lab.svg").read_text(), command
+
+
+def test_the_picture_of_pacemaker_is_up_to_date(tmp_path: Path) -> None:
+    for words in (
+        ["init", "failover", "--template", "pacemaker"],
+        ["graph", "failover", "-f", "svg", "-w", "a.svg"],
+    ):
+        with chdir(tmp_path), pytest.raises(SystemExit):
+            main(words)
+    assert (tmp_path / "a.svg").read_text() == (DOCS / "pictures" / "pacemaker.svg").read_text()
 
 
 def test_every_stage_is_explained_in_order() -> None:
