@@ -24,6 +24,7 @@ ADDRESS, PORT, MEMBERS = "10.89.243.100", 6399, ("n1", "n2", "n3")
 TOPOLOGY = f"""
 name: e2e-failover
 provider: podman
+lab: {{release: trixie}}
 network: {{subnet: 10.89.243.0/24}}
 nodes:
   n[1:3]: {{}}
