@@ -14,3 +14,11 @@
   any_errors_fatal: false
   roles:
     - role: nginx
+
+- name: Set up load balancers with LVS
+  hosts: "{{ 'cluster_role_lvs' if 'cluster_role_lvs' in groups else 'lvs' }}"
+  gather_facts: true
+  become: true
+  any_errors_fatal: false
+  roles:
+    - role: lvs

@@ -60,6 +60,9 @@
 - name: Set up Pacemaker
   ansible.builtin.import_playbook: pacemaker.yml
 
+- name: Prepare the real servers of LVS
+  ansible.builtin.import_playbook: lvs_server.yml
+
 - name: Set up web servers
   ansible.builtin.import_playbook: web.yml
 

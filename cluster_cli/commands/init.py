@@ -18,7 +18,7 @@ from cluster_cli.base.topology_file import FILE_NAME
 @click.option(
     "-t",
     "--template",
-    metavar="[lab|web|opentofu|full]",
+    metavar="[lab|web|opentofu|lvs|full]",
     default="lab",
     show_default=True,
     help="The template to start from. The templates are described above.",
@@ -81,6 +81,7 @@ def command(
     lab       two load balancers with a virtual IP, three web servers, two time servers, in containers
     web       load balancers and web servers, on machines that you already have
     opentofu  load balancers and web servers, with a module that creates their machines
+    lvs       two LVS directors with a virtual IP, and three web servers, in a lab
     full      every topology section and field, in a lab of seven nodes
     """
     from cluster_cli.base.errors import ClusterError, Exit

@@ -83,7 +83,7 @@ def server_up_expr(balancer: LoadBalancer, backends: Sequence[str]) -> str:
     base/haproxy.py describes the states of haproxy's servers.
     """
     selector = f'instance=~"{"|".join(balancer.nodes)}",proxy=~"{"|".join(backends)}"'
-    if balancer.engine == "nginx":
+    if balancer.engine != "haproxy":
         return f"min by (proxy, server) (cluster_backend_server_up{{{selector}}})"
     state = f'max by (instance, proxy, server) (haproxy_server_status{{{selector},state=~"UP|DRAIN"}})'
     return f"min by (proxy, server) ({state})"

@@ -1,8 +1,10 @@
 """Find the ports of applications. An application is user-installed software that `cluster` does not manage."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from cluster_cli.contract.declarations import Listener
+from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.sources import any_address, balancers_using, host_and_port, node_sources, nodes_by_name
@@ -23,11 +25,29 @@ def application_listeners(topology: Topology, managed: set[tuple[str, int]]) -> 
 
 def backend_listeners(topology: Topology, managed: set[tuple[str, int]]) -> Iterator[Listener]:
     """Yield the ports of load balancer backends, except for the (node, port) pairs in `managed`."""
-    for path, _, backend in backends(topology):
+    for path, balancer, backend in backends(topology):
         for node, port in backend.node_ports:
-            if (node, port) not in managed:
-                sources = node_sources(topology, balancers_using(topology, node, port))
-                yield Listener((*path, "port"), node, port, f"backend {path[-1]}", "", sources)
+            sources = node_sources(topology, balancers_using(topology, node, port))
+            listener = Listener((*path, "port"), node, port, f"backend {path[-1]}", "", sources)
+            if backend.mode == "udp":
+                yield replace(listener, protocol="udp")
+            elif (node, port) not in managed:
+                yield listener
+            if balancer.engine == "lvs" and (checked := check_listener(listener, backend, managed)):
+                yield checked
+
+
+def check_listener(server: Listener, backend: Backend, managed: set[tuple[str, int]]) -> Listener | None:
+    """Return the port of a server's health check, if that is neither the server's own port nor in `managed`."""
+    checked = replace(server, port=backend.check.port or server.port)
+    if backend.check_type == "udp":
+        return replace(checked, protocol="udp") if checked.port != server.port else None
+    is_separate = checked.port != server.port or backend.mode == "udp"
+    return (
+        checked
+        if is_separate and backend.check_type != "none" and (server.node, checked.port) not in managed
+        else None
+    )
 
 
 def upstream_listeners(topology: Topology, managed: set[tuple[str, int]]) -> Iterator[Listener]:

@@ -61,8 +61,8 @@ def with_frontend(balancer: LoadBalancer, frontend: ServiceFrontend) -> LoadBala
 
 
 def scheme(frontend: Frontend) -> str:
-    """Return the protocol of a frontend: http, https, tcp or tls."""
-    plain, over_tls = {"http": ("http", "https"), "tcp": ("tcp", "tls")}[frontend.mode]
+    """Return the protocol of a frontend: http, https, tcp, tls or udp."""
+    plain, over_tls = {"http": ("http", "https"), "tcp": ("tcp", "tls"), "udp": ("udp", "udp")}[frontend.mode]
     return over_tls if frontend.tls else plain
 
 

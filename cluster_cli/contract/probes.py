@@ -84,8 +84,8 @@ def client_addresses(topology: Topology, balancer: LoadBalancer, frontend: Front
 
 
 def can_be_probed(frontend: Frontend, backend: Backend | None) -> bool:
-    """Return whether the blackbox exporter can probe a frontend. It cannot speak the PROXY protocol or gRPC."""
-    if frontend.accept_proxy or (backend and backend.protocol == "grpc"):
+    """Return whether the blackbox exporter can probe a frontend: not with UDP, gRPC or the PROXY protocol."""
+    if frontend.mode == "udp" or frontend.accept_proxy or (backend and backend.protocol == "grpc"):
         return False
     return frontend.mode == "http" or accepts_empty_connections(backend)
 

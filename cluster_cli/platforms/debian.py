@@ -11,6 +11,7 @@ MARIADB = (MARIADB_BACKUP, "mariadb-client", "mariadb-server")
 MYSQL = ("mysql-client", "mysql-server", PYMYSQL)
 RSYSLOG = ("logrotate", "rsyslog", "rsyslog-relp")
 AUTHORITIES, NFTABLES, NGINX, RESTIC = "ca-certificates", "nftables", "nginx-light", "restic"
+KEEPALIVED, KMOD = "keepalived", "kmod"
 CONTROLLER_PACKAGE = "openipmi"  # has ipmi_sim, which the control machine runs for a lab
 SUDO, UPDATES = "sudo", "unattended-upgrades"
 
@@ -31,7 +32,7 @@ PACKAGES = {
     "corosync/device": ("corosync-qdevice", "openssl"),
     "distance": ("iptables",),
     "doorbell": (PYMYSQL,),
-    "drbd": ("drbd-utils", "kmod"),
+    "drbd": ("drbd-utils", KMOD),
     "drbd/ext4": ("e2fsprogs",),
     "drbd/xfs": ("xfsprogs",),
     "etcd": ("etcd-client", "etcd-server"),
@@ -46,8 +47,9 @@ PACKAGES = {
     "haproxy": (AUTHORITIES, "haproxy", SOCAT),
     "hardening": ("libpam-passwdqc", UPDATES),  # passwdqc rejects weak passwords
     "hardening/apparmor": ("apparmor",),
-    "keepalived": ("keepalived",),
+    "keepalived": (KEEPALIVED,),
     "logs": RSYSLOG,
+    "lvs": ("ipvsadm", KEEPALIVED, KMOD),
     "memcached": ("memcached",),
     "memcached/sasl": ("libsasl2-modules", "sasl2-bin"),
     "mysqld_exporter": ("prometheus-mysqld-exporter",),
@@ -124,7 +126,7 @@ IMAGE = LabImage(
     )
 )
 GUEST_PACKAGES = (
-    *("linux-image-amd64", "busybox-static", "e2fsprogs", "kmod", "qemu-guest-agent", "qemu-system-x86", "udev"),
+    *("linux-image-amd64", "busybox-static", "e2fsprogs", KMOD, "qemu-guest-agent", "qemu-system-x86", "udev"),
     "user-mode-linux",
 )
 

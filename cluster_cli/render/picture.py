@@ -37,7 +37,7 @@ class Endpoint:
 
 DEFAULT_PORTS = (("http", 80), ("https", 443))
 # The words of `nodes[].roles` in the JSON of a report. The picture does not use them.
-ROLE_NAMES = {"haproxy": "haproxy", "nginx": "nginx", "keepalived": "keepalived", "web": "web", "ntp": "time"}
+ROLE_NAMES = {**{role: role for role in ("haproxy", "nginx", "lvs", "keepalived", "web")}, "ntp": "time"}
 
 
 def build_picture(topology: Topology, inventory: Inventory) -> Picture:

@@ -17,6 +17,7 @@ from cluster_cli.services.hardening.service import HARDENING
 from cluster_cli.services.keepalived import KEEPALIVED
 from cluster_cli.services.load_balancer.service import LOAD_BALANCER
 from cluster_cli.services.logs.service import LOGS
+from cluster_cli.services.lvs_server import LVS_SERVER
 from cluster_cli.services.monitoring.grafana import GRAFANA
 from cluster_cli.services.monitoring.service import MONITORING
 from cluster_cli.services.network.service import NETWORK
@@ -49,6 +50,7 @@ SERVICES: tuple[Service, ...] = (
     STANDBY,
     APPLICATIONS,
     PACEMAKER,
+    LVS_SERVER,
     WEB,
     LOAD_BALANCER,
     KEEPALIVED,

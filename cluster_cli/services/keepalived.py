@@ -44,12 +44,19 @@ def keepalived_vars(topology: Topology, name: str) -> dict[str, Any]:
         "keepalived_preempt": balancer.vrrp.preempt,
         **({"keepalived_drained": True} if topology.nodes[name].drained else {}),
         "keepalived_unicast": balancer.vrrp.mode == "unicast",
-        "keepalived_service": balancer.engine,
+        "keepalived_service": balancer.unit,
+        **({"keepalived_lvs": True} if balancer.engine == "lvs" else proxy_check_vars(topology, balancer, name)),
+        **({"keepalived_notify": balancer.vrrp.notify} if balancer.vrrp.notify else {}),
+        **({"keepalived_extra_config": balancer.vrrp.config} if balancer.vrrp.config else {}),
+    }
+
+
+def proxy_check_vars(topology: Topology, balancer: LoadBalancer, name: str) -> dict[str, Any]:
+    """Return the variables of the checks that use the statistics port of haproxy or nginx."""
+    return {
         "keepalived_check_url": f"http://127.0.0.1:{balancer.stats.port}/healthz",
         **servers_check_vars(topology, balancer, name),
         "keepalived_watch": watch_vars(topology, balancer, name),
-        **({"keepalived_notify": balancer.vrrp.notify} if balancer.vrrp.notify else {}),
-        **({"keepalived_extra_config": balancer.vrrp.config} if balancer.vrrp.config else {}),
     }
 
 
@@ -120,8 +127,14 @@ def instance_vars(
         **({"ahead": higher_priority} if higher_priority else {}),
         **({"address": address_of[node]} if address_of[node] != service_address else {}),
         **({"interface": vip.interface} if vip.interface else {}),
+        **({"gateway": gateway_vars(topology, vip, node)} if vip.gateway else {}),
         **({"config": vip.config} if vip.config else {}),
     }
+
+
+def gateway_vars(topology: Topology, vip: VirtualIp, node: str) -> dict[str, str]:
+    """Return the gateway that moves with a virtual IP, and the node's address on the gateway's interface."""
+    return {"address": f"{vip.gateway}/32", "beside": address_texts(topology, "cluster")[node]}
 
 
 def priority(balancer: LoadBalancer, vip: VirtualIp, name: str, *, drained: bool) -> int:
@@ -141,7 +154,8 @@ def priority(balancer: LoadBalancer, vip: VirtualIp, name: str, *, drained: bool
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for nodes that can hold a virtual IP."""
     if variables := keepalived_vars(cluster.topology, node):
-        yield Role("keepalived", variables, ("keepalived",), ("keepalived", WATCH_UNIT))
+        watch = (WATCH_UNIT,) if "keepalived_watch" in variables else ()
+        yield Role("keepalived", variables, ("keepalived",), ("keepalived", *watch))
 
 
 def restartable_units(topology: Topology, node: str) -> list[RestartableUnit]:
@@ -209,9 +223,12 @@ def picture(topology: Topology) -> Iterator[Group | Link]:
 
 
 def kernels(topology: Topology) -> Iterator[KernelNeed]:
-    """Yield what virtual IPs need: nftables holds new connections back while an address moves."""
+    """Yield what virtual IPs need: nftables holds new connections back while an address moves.
+
+    LVS can do without that, because its connections move with the address.
+    """
     for balancer in topology.load_balancers.values():
-        if balancer.virtual_ips:
+        if balancer.virtual_ips and balancer.engine != "lvs":
             yield KernelNeed("keepalived", balancer.nodes, (NFTABLES, CARRIER), works_in_container=True)
 
 

@@ -149,7 +149,7 @@ def assign_addresses(
     topology: Topology, names: Iterable[str], fixed: Mapping[str, IPv4Address], subnet: IPv4Network
 ) -> dict[str, IPv4Address]:
     """Return the `fixed` addresses, plus a free address for each other node in `names`, in topology order."""
-    virtual = {vip.address for balancer in topology.load_balancers.values() for vip in balancer.virtual_ips}
+    virtual = {address for balancer in topology.load_balancers.values() for address in balancer.moving_addresses}
     virtual.update(topology.pacemaker.addresses.values() if topology.pacemaker else ())
     taken = {*virtual, *fixed.values(), topology.network.gateway, *topology.network.nameservers}
     offset = FIRST_OFFSET if subnet.num_addresses > 64 else 2  # 1 is the gateway

@@ -8,6 +8,8 @@ from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import HOUR, ConfigLines, FilePath, Milliseconds, Name, NodeKey, Port
 from cluster_cli.topology.servers import Check, Server, ServerTls
 
+Scheduler = Literal["rr", "wrr", "lc", "wlc", "sed", "nq", "sh", "mh", "dh", "lblc", "lblcr", "fo", "ovf"]
+
 
 class Backend(Model):
     """The servers behind a frontend."""
@@ -25,10 +27,16 @@ class Backend(Model):
     backup: tuple[NodeKey, ...] = Field(
         default=(), description="Servers that get traffic only while all others are down."
     )
-    mode: Literal["http", "tcp"] = Field(
+    mode: Literal["http", "tcp", "udp"] = Field(
         default="http",
-        description="Whether HTTP requests or TCP connections are balanced. The frontends that use this backend "
-        "must have the same mode.",
+        description="Whether HTTP requests, TCP connections or UDP clients are balanced. The frontends that use "
+        "this backend must have the same mode. `udp` needs engine `lvs`, which balances connections also in mode "
+        "`http`.",
+    )
+    forwarding: Literal["direct", "nat", "tunnel"] = Field(
+        default="direct",
+        description="How packets reach the servers: by direct routing, with translated addresses, or in an "
+        "IP-in-IP tunnel. Only with `nat` do replies pass the load balancer. Only with engine `lvs`.",
     )
     protocol: Literal["http/1.1", "h2", "grpc"] = Field(
         default="http/1.1",
@@ -43,6 +51,11 @@ class Backend(Model):
         description="Balancing algorithm. `roundrobin` uses the servers in turn, `leastconn` chooses the server "
         "with the fewest connections, and `source` chooses by the client's address.",
     )
+    scheduler: Scheduler | None = Field(
+        default=None,
+        description="The kernel's scheduler, as ipvsadm(8) names it. Set this field instead of `balance`. `mh` "
+        "chooses by the client's address and port. Only with engine `lvs`.",
+    )
     check: Check = Field(default_factory=Check, description="Health check.")
     one_at_a_time: bool = Field(
         default=False,
@@ -54,6 +67,11 @@ class Backend(Model):
         default="none",
         description="How the requests of a client are kept on the same server: by a cookie (`cookie`), or by the "
         "client's address (`source`).",
+    )
+    sticky_timeout: Milliseconds = Field(
+        default=300_000,
+        description="How long a client stays on its server after its last connection, with `sticky: source`. Only "
+        "with engine `lvs`.",
     )
     retries: Annotated[int, Field(ge=0, le=10, strict=True)] = Field(
         default=3,
@@ -74,7 +92,8 @@ class Backend(Model):
     stream_timeout: Milliseconds = Field(
         default=HOUR,
         description="How long a stream may be idle before it is closed. A stream is a WebSocket, server-sent "
-        "events, a gRPC call, or a connection in mode `tcp`.",
+        "events, a gRPC call, or a connection in mode `tcp`. With engine `lvs`, the longest value of all "
+        "backends applies to every TCP connection.",
     )
     send_proxy: Literal["v1", "v2"] | None = Field(
         default=None,
@@ -91,7 +110,7 @@ class Backend(Model):
         description="Your own configuration lines for the backend. They are added to the backend's section of "
         "haproxy.cfg, or to the `location` blocks of nginx.conf that forward to the backend. With nginx, a "
         "`proxy_set_header` replaces the cluster's header of the same name. haproxy or nginx checks the lines "
-        "before they are used.",
+        "before they are used. With engine `lvs`, they are added to keepalived's `virtual_server` blocks.",
     )
 
     @property
@@ -109,6 +128,11 @@ class Backend(Model):
         """Return the node and port of each server in the cluster."""
         additional = ((server.node, server.port or self.port) for server in self.servers.values() if server.node)
         return tuple(dict.fromkeys((*((node, self.port) for node in self.nodes), *additional)))
+
+    @property
+    def transport(self) -> Literal["tcp", "udp"]:
+        """Return the IP protocol of the servers."""
+        return "udp" if self.mode == "udp" else "tcp"
 
     @property
     def check_type(self) -> str:

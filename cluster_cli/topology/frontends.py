@@ -77,8 +77,9 @@ class Frontend(Model):
     address: AnyAddress | None = Field(
         default=None, description="Virtual IP to listen on. Default: all addresses."
     )
-    mode: Literal["http", "tcp"] = Field(
-        default="http", description="`http` balances HTTP requests, and `tcp` balances TCP connections."
+    mode: Literal["http", "tcp", "udp"] = Field(
+        default="http",
+        description="`http` balances HTTP requests, and `tcp` balances TCP connections. `udp` needs engine `lvs`.",
     )
     backend: Name | None = Field(
         default=None, description="Backend that receives the traffic that matches none of the `routes`."
@@ -117,5 +118,6 @@ class Frontend(Model):
     config: ConfigLines | None = Field(
         default=None,
         description="Your own configuration lines for the frontend. They are added to its section in haproxy.cfg, "
-        "or to its `server` blocks in nginx.conf. haproxy or nginx checks the lines before they are used.",
+        "or to its `server` blocks in nginx.conf. haproxy or nginx checks the lines before they are used. With "
+        "engine `lvs`, they are added to keepalived's `virtual_server` blocks.",
     )

@@ -2,23 +2,29 @@
 
 from typing import Annotated, Literal
 
-from pydantic import Field
+from pydantic import Field, PlainSerializer
 
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import (
+    Address,
     AdvertInterval,
     AnyAddress,
     AnySubnet,
     ConfigLines,
+    DurationRange,
     Interface,
+    IPAddress,
     Milliseconds,
     Name,
     NodeKey,
     Port,
     ProgramPath,
+    duration_text,
 )
 from cluster_cli.topology.frontends import Frontend
+
+LVS_UNIT = "cluster-lvs"
 
 
 class VirtualIp(Model):
@@ -44,6 +50,11 @@ class VirtualIp(Model):
         default=None,
         description="Virtual router ID (VRID), which must be unique in the network. Default: the last octet of "
         "an IPv4 address; for IPv6, a number derived from the address.",
+    )
+    gateway: Address | None = Field(
+        default=None,
+        description="Free address in the cluster's network that moves together with the virtual IP. Servers with "
+        "`forwarding: nat` send their replies through it. Only with engine `lvs`. Default: the virtual IP.",
     )
     config: ConfigLines | None = Field(
         default=None,
@@ -98,7 +109,10 @@ class Stats(Model):
 class LoadBalancer(Model):
     """One or more nodes that share virtual IPs and distribute traffic."""
 
-    engine: Literal["haproxy", "nginx"] = Field(default="haproxy", description="Load balancing software.")
+    engine: Literal["haproxy", "nginx", "lvs"] = Field(
+        default="haproxy",
+        description="Load balancing software. `lvs` is Linux Virtual Server, the balancer in the kernel.",
+    )
     nodes: Annotated[NodeList, Field(max_length=16)] = Field(description="Nodes that run the load balancer.")
     virtual_ips: tuple[VirtualIp, ...] = Field(
         default=(),
@@ -114,8 +128,23 @@ class LoadBalancer(Model):
     client_timeout: Milliseconds = Field(
         default=30000, description="How long a client may be inactive before its connection is closed."
     )
+    drain_timeout: Annotated[int, DurationRange("1s", "30m"), PlainSerializer(duration_text)] = Field(
+        default=30000,
+        description="How long a run waits for the connections of a server that it drains or removes. Only with "
+        "engine `lvs`.",
+    )
     config: ConfigLines | None = Field(
         default=None,
         description="Your own sections for the end of haproxy.cfg, or lines for the `http` block of nginx.conf. "
         "haproxy or nginx checks them before they are used.",
     )
+
+    @property
+    def unit(self) -> str:
+        """Return the systemd unit of the engine."""
+        return LVS_UNIT if self.engine == "lvs" else self.engine
+
+    @property
+    def moving_addresses(self) -> tuple[IPAddress, ...]:
+        """Return the virtual IPs and their gateways."""
+        return tuple(address for vip in self.virtual_ips for address in (vip.address, vip.gateway) if address)

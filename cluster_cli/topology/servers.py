@@ -35,7 +35,8 @@ class Server(Model):
     options: ServerOptions | None = Field(
         default=None,
         description="Your own parameters for the `server` line of this server, for example `maxconn 100` for "
-        "haproxy or `max_conns=100` for nginx.",
+        "haproxy or `max_conns=100` for nginx. For lvs, it is a line of the `real_server` block, such as "
+        "`uthreshold 100`.",
     )
 
 
@@ -58,9 +59,10 @@ class ServerTls(Model):
 class Check(Model):
     """Health check of a backend's servers."""
 
-    type: Literal["http", "tcp", "none"] | None = Field(
+    type: Literal["http", "tcp", "udp", "none"] | None = Field(
         default=None,
-        description="Type of the health check. Default: `tcp` for gRPC, otherwise the backend's `mode`.",
+        description="Type of the health check. Default: `tcp` for gRPC, otherwise the backend's `mode`. `udp` "
+        "passes if the machine answers a ping, and does not refuse a datagram.",
     )
     port: Port | None = Field(default=None, description="Port to check. Default: the port of the server.")
     path: UrlPath | None = Field(

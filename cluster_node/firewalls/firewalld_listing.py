@@ -11,7 +11,7 @@ VRRP = "112"
 OPENING = re.compile(
     r'rule family="ipv[46]" source address="(?P<source>[^"]+)"(?: destination address="(?P<destination>[^"]+)")? '
     r'(?:port port="(?P<ports>[\d-]+)" protocol="(?P<protocol>\w+)"'
-    rf'|source-port port="(?P<source_port>\d+)" protocol="tcp"|(?P<vrrp>protocol value="{VRRP}")) accept'
+    rf'|source-port port="(?P<source_port>\d+)" protocol="tcp"|(?P<vrrp>protocol value="{VRRP}"))? ?accept'
 )
 
 
@@ -37,10 +37,10 @@ def rich_rule(opening: Opening) -> str:
     elif opening.source_port:
         packets = f'source-port port="{opening.source_port}" protocol="tcp"'
     else:
-        packets = f'protocol value="{VRRP}"'
+        packets = f'protocol value="{VRRP}"' if opening.protocol else ""
     destination = f'destination address="{opening.destination}" ' if opening.destination else ""
     family = "ipv6" if opening.is_ipv6 else "ipv4"
-    return f'rule family="{family}" source address="{opening.source}" {destination}{packets} accept'
+    return f'rule family="{family}" source address="{opening.source}" {destination}{packets}'.strip() + " accept"
 
 
 def openings_in(policy: Section) -> set[Opening]:
@@ -48,7 +48,7 @@ def openings_in(policy: Section) -> set[Opening]:
     matches = (OPENING.fullmatch(rule) for rule in policy.get("rich rules", ()))
     return {
         Opening(
-            "vrrp" if match["vrrp"] else match["protocol"] or "tcp",
+            "vrrp" if match["vrrp"] else match["protocol"] or ("tcp" if match["source_port"] else ""),
             match["ports"] or "",
             match["source"],
             match["destination"] or "",

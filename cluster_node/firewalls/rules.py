@@ -9,6 +9,7 @@ class Opening(NamedTuple):
     """A rule of the cluster, which accepts packets from one network.
 
     Attributes:
+        protocol: "tcp", "udp", "vrrp", or "" for all protocols.
         ports: A port, a range such as "6000-6010", or "" for all ports.
         destination: An address, or "" for all addresses.
     """
@@ -72,10 +73,11 @@ def openings(rules: Iterable[Mapping[str, Any]], resets: Iterable[Mapping[str, A
 def openings_of_rule(rule: Mapping[str, Any]) -> Iterator[Opening]:
     """Yield an opening for each source and destination of a rule."""
     ports = f"{rule['port']}-{rule['last_port']}" if rule.get("last_port") else str(rule["port"] or "")
+    protocol = "" if rule["protocol"] == "ipip" else rule["protocol"]  # ufw has no name for it, so allow all
     for source in rule["sources"]:
         for address in rule["addresses"] or [""]:
             if not address or (":" in address) == (":" in source):
-                yield Opening(rule["protocol"], ports, network(source), address and str(ip_address(address)))
+                yield Opening(protocol, ports, network(source), address and str(ip_address(address)))
 
 
 def surely_accept(rules: Iterable[UserRule], connection: Opening) -> bool:

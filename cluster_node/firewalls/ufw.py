@@ -48,7 +48,17 @@ def arguments(opening: Opening) -> list[str]:
     source_port = ["port", opening.source_port] if opening.source_port else []
     ports = ["port", opening.ports.replace("-", ":")] if opening.ports else []
     destination = opening.destination or ANY[opening.is_ipv6]
-    return ["allow", "proto", opening.protocol, "from", opening.source, *source_port, "to", destination, *ports]
+    return [
+        "allow",
+        "proto",
+        opening.protocol or "any",
+        "from",
+        opening.source,
+        *source_port,
+        "to",
+        destination,
+        *ports,
+    ]
 
 
 def for_iptables(rule: Stored, verb: str) -> Command:

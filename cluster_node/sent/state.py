@@ -7,7 +7,7 @@ files      owner, mode, size and change time of configuration files, programs an
 units      for each service: when it started, whether it starts at boot, and its unit files
 packages   time of the last change of the request's `package_database`
 firewall   loaded rules of the cluster's table, of ufw and of firewalld
-kernel     values of all configured settings
+kernel     values of all configured settings, and what LVS has changed
 addresses  hostname, interfaces, addresses and routes, without virtual IPs
 databases  settings, accounts, schemas and members of database servers; data on standby nodes; backup repositories
 pacemaker  Pacemaker's configuration, only on its members
@@ -96,7 +96,7 @@ def state_digests(request: Row) -> dict[str, str]:
         "units": digest(unit_rows(ledger.get("services", []))),
         "packages": digest([file_attributes(request["package_database"])]),
         "firewall": digest(firewall_rows()),
-        "kernel": digest(sysctl_rows()),
+        "kernel": digest([*sysctl_rows(), *lvs_rows()]),
         "addresses": digest(network_rows(request["virtual"])),
         "databases": digest([*database_rows(), *data_copy_rows()]),
         **({"pacemaker": digest(pacemaker_rows())} if shutil.which("cibadmin") else {}),
@@ -213,6 +213,15 @@ def sysctl_rows() -> Iterator[object]:
                 yield [key, Path("/proc/sys", key.replace(".", "/")).read_text(errors="replace")]
             except OSError:
                 yield [key]
+
+
+def lvs_rows() -> Iterator[object]:
+    """Yield a director's services and servers, without their counters, and what a real server lacks."""
+    if os.path.exists("/run/cluster-lvs"):
+        yield [line.split()[:4] for line in command_output("ipvsadm", "--list", "--numeric").splitlines()]
+        yield command_output("ipvsadm", "--list", "--daemon")
+    if os.path.exists("/run/cluster-lvs-server"):
+        yield command_output(sys.executable, "-IB", "/usr/local/lib/cluster/lvs-server", "missing")
 
 
 def network_rows(virtual_ips: Iterable[str]) -> Iterator[object]:

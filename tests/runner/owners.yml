@@ -57,6 +57,7 @@ e2e/host_systems: [ssh_trust, access, login_files, audit, selinux, roles/logs/*l
 e2e/killed_drills: *drills
 e2e/listed_machines: [cluster_cli/operations/machine_lists/*]
 e2e/logins: [ssh_trust, access, login_files]
+e2e/lvs: [lvs, lvs_server, cluster_cli/services/load_balancer/lvs/*]
 e2e/machine_drills: *drills
 e2e/mixed_sites: &sites [sites, distance]
 e2e/monitoring: [monitoring, prometheus, alertmanager, node_exporter, blackbox_exporter, grafana]

@@ -15,6 +15,7 @@ from cluster_cli.nodes import ssh
 from cluster_cli.operations.bench.servers import Counts, total_requests
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.backends import Backend
+from cluster_cli.topology.load_balancers import LVS_UNIT
 
 WARM_UP_SECONDS = 1.0  # how long the load runs before the change
 # Runs a command in the background on the node. This is used to end a drain, so that the drained server gets
@@ -38,14 +39,14 @@ class Balancer:
         return cls(hosts, config.engine, {backend: config.backends[backend] for backend in backends})
 
     def counts(self) -> Counts:
-        """Return how many requests each server got. The result is empty for nginx, which does not count them."""
+        """Return how many requests each server got. The result is empty unless the engine is haproxy."""
         return (
             total_requests(send_to_haproxy(self.hosts, "show stat").values()) if self.engine == "haproxy" else {}
         )
 
     def reload(self) -> None:
         """Reload the configuration on all nodes. Raises ClusterError if that fails."""
-        self._on_all(f"systemctl reload {self.engine}")
+        self._on_all(f"systemctl reload {LVS_UNIT if self.engine == 'lvs' else self.engine}")
 
     def drain(self, server: str, seconds: float) -> None:
         """Stop sending new clients to `server` ("BACKEND/SERVER"), and resume after `seconds`.

@@ -31,8 +31,10 @@ def add_stickiness(run: Run, target: Target, url: str, settings: Settings, resul
     sticky = balancer.backends[name].sticky
     if sticky == "none":
         return
-    if balancer.engine == "nginx":
-        result.notes.append("nginx does not report which server a client gets, so stickiness is unknown")
+    if balancer.engine != "haproxy":
+        result.notes.append(
+            f"{balancer.engine} does not report which server a client gets, so stickiness is unknown"
+        )
     elif sticky == "source":
         result.sticky = source_stickiness(result)
     else:

@@ -47,8 +47,10 @@ def measure(run: Run, target: Target, settings: Settings, send_load: Callable[[]
     result = Measurement({NORMAL: measure_normal(run, target, send_load)})
     after = balancer.counts()
     result.servers = list(server_shares(topology, balancer.backends, before, after))
-    if balancer.engine == "nginx":
-        result.notes.append("nginx does not count the requests of each server, so their shares are unknown")
+    if balancer.engine != "haproxy":
+        result.notes.append(
+            f"{balancer.engine} does not count the requests of each server, so their shares are unknown"
+        )
     if not settings.only_load:
         measure_reload_and_drain(run, balancer, result, settings, send_load)
     return result
@@ -90,7 +92,7 @@ def measure_reload_and_drain(
 
 def no_drain_reason(balancer: Balancer, result: Measurement) -> str:
     """Return why no server was drained."""
-    if balancer.engine == "nginx":
-        return "nginx needs a configuration change to drain a server; see: cluster node drain"
+    if balancer.engine != "haproxy":
+        return f"{balancer.engine} needs a configuration change to drain a server; see: cluster node drain"
     busy = [share.server for share in result.servers if share.requests]
     return f"only {busy[0]} serves the clients" if len(busy) == 1 else "fewer than two servers are healthy"

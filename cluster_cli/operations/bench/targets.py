@@ -82,8 +82,8 @@ def backends_of(frontend: Frontend) -> tuple[str, ...]:
 
 def impossible_reason(balancer: LoadBalancer, frontend: Frontend) -> str:
     """Return why a frontend cannot be measured, or "" if it can be measured."""
-    if frontend.mode == "tcp":
-        return "it uses TCP mode, and only HTTP frontends and databases can be measured"
+    if frontend.mode != "http":
+        return f"it uses {frontend.mode.upper()} mode, and only HTTP frontends and databases can be measured"
     if frontend.redirect and not frontend.backend:
         return f"it only redirects clients to {frontend.redirect}"
     if any(balancer.backends[name].protocol == "grpc" for name in backends_of(frontend)):

@@ -92,7 +92,7 @@ def overlaps(rule: Row, own: Row) -> bool:
 
 def shared_ports(rule: Row, own: Row) -> range:
     """Return the ports that a user's rule and one of the cluster's have in common."""
-    if own["protocol"] == "vrrp" and rule["ports"]:
+    if own["protocol"] in ("vrrp", "ipip") and rule["ports"]:
         return range(0)
     return common_ports(ports_of(rule), own_ports(own))
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import asdict, dataclass
+from functools import partial
 from typing import Any
 
 from cluster_cli.contract.declarations import Listener
@@ -93,6 +94,7 @@ def replaced_on_node(topology: Topology, host: Host, report: Mapping[str, Any]) 
     units = configured_units(topology, host.name)
     yield from replaced_configs(topology, host, report, units)
     yield from replaced_time_services(host, report)
+    yield from virtual_services(host, report)
     other_sockets = [item for item in report["sockets"] if item["unit"] not in units]
     taken = list(taken_ports(topology, host.name, other_sockets))
     yield from taken
@@ -181,6 +183,24 @@ def replaced_time_services(host: Host, report: Mapping[str, Any]) -> Iterator[Re
                 files=(config,) if config else (),
                 asks=False,
             )
+
+
+def virtual_services(host: Host, report: Mapping[str, Any]) -> Iterator[ReplacedService]:
+    """Yield the kernel's virtual services that a new LVS director replaces, or whose packets a firewall drops."""
+    own = {f"{row['protocol']} {row['address']}:{row['port']}" for row in host.vars.get("lvs_services", ())}
+    for service in report.get("ipvs", ()):
+        entry = partial(ReplacedService, host.name, f"IPVS {service}")
+        if service in own:
+            consequence = f"the virtual service {service} will lose its servers, because a frontend replaces it"
+            yield entry("load_balancer", consequence, "list its servers in the frontend's backend")
+            continue
+        keep = "declare it as a frontend with `engine: lvs`"
+        if host.vars.get("firewall_enabled") and not report["filtered"]:
+            consequence = f"the firewall will drop packets of the virtual service {service}"
+            yield entry("firewall", consequence, f"{keep}, or set `firewall: {{enabled: false}}`")
+        if own:
+            consequence = f"the virtual service {service} will get the cluster's timeouts and synchronisation"
+            yield entry("load_balancer", consequence, "nothing is needed: it stays in the kernel", asks=False)
 
 
 def taken_ports(topology: Topology, node: str, other_sockets: list[dict[str, Any]]) -> Iterator[ReplacedService]:

@@ -57,9 +57,7 @@ class Work:
 def build_state_request(topology: Topology, node: str, **extra: object) -> str:
     """Return the argument for sent/state.py, which prints a node's state, or records it if `extra` has `roles`."""
     virtual = [
-        str(virtual_ip.address)
-        for balancer in topology.load_balancers.values()
-        for virtual_ip in balancer.virtual_ips
+        str(address) for balancer in topology.load_balancers.values() for address in balancer.moving_addresses
     ]
     virtual += map(str, topology.pacemaker.addresses.values() if topology.pacemaker else ())
     trees = [WEB_ROOT] if any(node in web.nodes for web in topology.web.values()) else []

@@ -8,6 +8,7 @@ from cluster_cli.contract.secret_names import MACHINE_OWNER, OPERATOR_KEY
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.base import kernel_rules, machine_rules, node_rules, platform_rules, repository_rules
 from cluster_cli.services.base.variables import base_vars
+from cluster_cli.topology.load_balancers import LVS_UNIT
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import NODE_PORT
 
@@ -33,6 +34,8 @@ def on_node_last(cluster: Cluster, node: str, roles: Sequence[Role]) -> Iterator
     """Yield the role `base` for every node. This role installs all roles' packages and stops unneeded units."""
     variables = base_vars(cluster.topology, cluster.access, node, roles)
     removable = [unit for service in cluster.services for unit in service.stop_if_removed]
+    if not cluster.topology.load_balancers:  # like the other engines; see `allowed_units`
+        removable = [unit for unit in removable if not unit.startswith(LVS_UNIT)]
     yield Role("base", variables | ({"base_removable_units": removable} if removable else {}))
 
 

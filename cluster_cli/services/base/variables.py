@@ -67,7 +67,7 @@ def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
     Load balancers get `ip_nonlocal_bind`, because they must bind to a virtual IP even while another node holds it.
     """
     balancer = balancer_of(topology, name)
-    frontends = balancer[1].frontends.values() if balancer else ()
+    frontends = balancer[1].frontends.values() if balancer and balancer[1].engine != "lvs" else ()
     versions = {
         address.version
         for frontend in frontends

@@ -5,6 +5,7 @@ from typing import Any
 
 from cluster_cli.contract.declarations import Listener
 from cluster_cli.contract.service import Cluster
+from cluster_cli.services.firewall.lvs import lvs_openings, tunnel_rules, untracked
 from cluster_cli.topology.by_node import balancer_of
 from cluster_cli.topology.fields import SECOND, IPAddress
 from cluster_cli.topology.model import Topology
@@ -24,10 +25,12 @@ def firewall_vars(cluster: Cluster, name: str) -> dict[str, Any]:
     enabled, existing = topology.firewall.enabled, topology.firewall.existing
     may_open = existing == "open" or not (existing or topology.traits.disposable)  # in ufw or firewalld
     resets = reset_rules(cluster, name) if enabled else []
+    stateless = untracked(topology, name) if enabled else []
     return {
         "firewall_enabled": enabled,
         "firewall_rules": rules(cluster, name) if enabled or may_open else [],
         **({"firewall_resets": resets} if resets else {}),
+        **({"firewall_untracked": stateless} if stateless else {}),
         **({"firewall_existing": existing} if existing else {}),
         **({"firewall_trust_docker": True} if topology.firewall.trust_docker else {}),
         "firewall_rollback": -(-topology.firewall.rollback // SECOND),
@@ -35,9 +38,9 @@ def firewall_vars(cluster: Cluster, name: str) -> dict[str, Any]:
 
 
 def rules(cluster: Cluster, name: str) -> list[Rule]:
-    """Return a rule for each port or range with all its sources, and rules for VRRP."""
+    """Return a rule for each port or range with all its sources, and rules for VRRP and tunnels."""
     listeners_by_port: dict[tuple[str, int, int, str], list[Listener]] = {}
-    for listener in cluster.listeners_by_node().get(name, ()):
+    for listener in (*cluster.listeners_by_node().get(name, ()), *lvs_openings(cluster.topology, name)):
         if listener.sources:
             address = str(listener.destination or listener.address or "")
             key = (listener.protocol, listener.port, listener.ports[-1], address)
@@ -45,7 +48,8 @@ def rules(cluster: Cluster, name: str) -> list[Rule]:
     port_rules = [
         port_rule(cluster.topology, *key, listeners) for key, listeners in sorted(listeners_by_port.items())
     ]
-    return [rule for rule in port_rules if rule["sources"]] + vrrp_rules(cluster.topology, name)
+    without_ports = vrrp_rules(cluster.topology, name) + tunnel_rules(cluster.topology, name)
+    return [rule for rule in port_rules if rule["sources"]] + without_ports
 
 
 def port_rule(

@@ -12,6 +12,7 @@ from cluster_cli.contract.alerts import (
 )
 from cluster_cli.contract.probes import max_probe_rate
 from cluster_cli.contract.same_backends import add_balancer_label, backend_phrase
+from cluster_cli.services.load_balancer.lvs.alerts import lvs_alerts
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
@@ -50,6 +51,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
             urgent,
         )
     yield from backend_alerts(topology, urgent)
+    yield from lvs_alerts(topology, urgent)
     if not balancers_with_engine(topology, "haproxy"):
         return
     responses = add_balancer_label(topology, f"rate(haproxy_backend_http_responses_total[{window}])")
@@ -91,7 +93,7 @@ def balancers_with_engine(topology: Topology, engine: str) -> list[LoadBalancer]
 
 
 def backend_alerts(topology: Topology, urgent: int) -> Iterator[Alert]:
-    """Yield the alerts about backend servers. For nginx, role node_exporter reports the state of the servers."""
+    """Yield the alerts about backend servers. For nginx and LVS, the node exporter has their state."""
     balanced_backends = {
         name
         for balancer in balancers_with_engine(topology, "haproxy")
@@ -106,7 +108,7 @@ def backend_alerts(topology: Topology, urgent: int) -> Iterator[Alert]:
     if balancers_with_engine(topology, "haproxy"):
         states = add_balancer_label(topology, 'haproxy_backend_status{state="UP"}')
         empty.append(f"max {BY_BACKEND} ({states}) == 0")
-    if balancers_with_engine(topology, "nginx"):
+    if any(balancer.engine != "haproxy" for balancer in topology.load_balancers.values()):
         states = add_balancer_label(topology, "cluster_backend_server_up")
         down.append(f"min {BY_SERVER} ({states}) == 0")
         empty.append(f"max {BY_BACKEND} ({states}) == 0")

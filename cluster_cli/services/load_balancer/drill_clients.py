@@ -21,12 +21,12 @@ def clients(topology: Topology, name: str) -> Iterator[DrillClient]:
 
     Frontends that need a login are skipped, because their services have their own clients. A web client would
     even do harm there: it connects without logging in, and after such connections a database server blocks the
-    load balancer's address.
+    load balancer's address. UDP frontends are skipped, because no request suits all their protocols.
     """
     balancer, address_of = topology.load_balancers[name], address_texts(topology, "service")
     addresses = [str(vip.address) for vip in balancer.virtual_ips] or [address_of[node] for node in balancer.nodes]
     for key, frontend in balancer.frontends.items():
-        if is_tls_only(frontend):
+        if is_tls_only(frontend) or frontend.mode == "udp":
             continue
         interval = allowed_interval(balancer, frontend)
         backend = balancer.backends.get(frontend.backend or "")  # the clients request only `/`

@@ -6,11 +6,12 @@ from cluster_cli.contract.certificate_files import frontend_certificate
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.services.load_balancer.certificates import certificate_source
 from cluster_cli.services.load_balancer.drill_clients import clients
+from cluster_cli.services.load_balancer.lvs.director import CONFIG_FILE
 from cluster_cli.services.load_balancer.members import balancer_groups
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
-CONFIG_FILES = {"haproxy": "/etc/haproxy/haproxy.cfg", "nginx": "/etc/nginx/nginx.conf"}
+CONFIG_FILES = {"haproxy": "/etc/haproxy/haproxy.cfg", "nginx": "/etc/nginx/nginx.conf", "lvs": CONFIG_FILE}
 KEEPALIVED_CONFIG = "/etc/keepalived/keepalived.conf"
 PORT_BLOCKED_REASON = "keepalived checks the load balancer on the node itself, so the virtual IP would not move"
 
@@ -25,7 +26,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
         yield DrillTarget(
             f"load-balancer/{name}",
             (group,),
-            balancer.engine,
+            balancer.unit,
             next((frontend.bind for frontend in balancer.frontends.values()), balancer.stats.port),
             clients=tuple(clients(topology, name)),
             balancer=name,

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from cluster_cli.contract.declarations import Listener
 from cluster_cli.contract.frontends import ServiceFrontend, port_field
+from cluster_cli.services.load_balancer.lvs import director
 from cluster_cli.topology.addresses import LOOPBACK, cluster_addresses, frontend_addresses, traffic_addresses
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
@@ -26,8 +27,9 @@ PEERS_PORT = 10024  # on a reload, the old haproxy process sends its stick table
 def listeners(topology: Topology) -> Iterator[Listener]:
     """Yield the ports of all load balancers."""
     for name, balancer in topology.load_balancers.items():
+        of_engine = director.listeners if balancer.engine == "lvs" else balancer_listeners
         for node in balancer.nodes:
-            yield from balancer_listeners(topology, name, balancer, node)
+            yield from of_engine(topology, name, balancer, node)
 
 
 def balancer_listeners(topology: Topology, name: str, balancer: LoadBalancer, node: str) -> Iterator[Listener]:

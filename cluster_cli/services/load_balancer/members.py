@@ -53,6 +53,7 @@ def backend_groups(topology: Topology, name: str, balancer: LoadBalancer) -> Ite
             is_healthy=partial(is_serving, topology, name, backend_name),
             one_at_a_time=False,
             balanced=True,
+            leaves_first=balancer.engine == "lvs",  # LVS repeats no request on another server
         )
 
 

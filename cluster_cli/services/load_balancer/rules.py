@@ -71,7 +71,7 @@ def one_at_a_time_is_supported(topology: Topology) -> Iterator[Problem]:
 def checks_use_the_backend_port(topology: Topology) -> Iterator[Problem]:
     """Report backends that set `check.port` although the engine is nginx, which has no active health checks."""
     for path, balancer, backend in backends(topology):
-        if backend.check.port and balancer.engine != "haproxy":
+        if backend.check.port and balancer.engine == "nginx":
             message = f"{balancer.engine} does not support a separate port for health checks"
             yield Problem((*path, "check", "port"), message, "remove it, or use `engine: haproxy`")
 

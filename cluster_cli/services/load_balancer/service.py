@@ -1,4 +1,4 @@
-"""Define the load balancer service, which runs haproxy or nginx."""
+"""Define the load balancer service, which runs haproxy, nginx or LVS."""
 
 from collections.abc import Iterator
 
@@ -16,22 +16,29 @@ from cluster_cli.services.load_balancer.alerts import alerts
 from cluster_cli.services.load_balancer.certificates import certificates
 from cluster_cli.services.load_balancer.drills import drills
 from cluster_cli.services.load_balancer.listeners import listeners
+from cluster_cli.services.load_balancer.lvs import director, field_rules, path_rules
 from cluster_cli.services.load_balancer.members import members
 from cluster_cli.services.load_balancer.picture import picture
 from cluster_cli.services.load_balancer.status import STATUS
 from cluster_cli.services.load_balancer.variables import balancer_vars, haproxy_metrics_vars
 from cluster_cli.topology.by_node import balancer_of
+from cluster_cli.topology.load_balancers import LVS_UNIT
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import BALANCER_PORT
 
 CONFIG_CHECKS = {
     "haproxy": ("haproxy", "-c", "-q", "-f", "/etc/haproxy/haproxy.cfg"),
     "nginx": ("nginx", "-t", "-q"),
+    "lvs": ("keepalived", "--check", "--config-test", "--use-file", director.CONFIG_FILE),
 }
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for the nodes of load balancers. The role is named after the engine."""
+    entry = balancer_of(cluster.topology, node)
+    if entry and entry[1].engine == "lvs":
+        yield director.role(cluster.topology, entry[1], node)
+        return
     for engine, engine_vars in balancer_vars(cluster.topology, node, cluster.access).items():
         variables = {**engine_vars, **haproxy_metrics_vars(cluster.topology, node)}
         yield Role(engine, variables, (engine,), (engine,))
@@ -40,7 +47,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
 def restartable_units(topology: Topology, node: str) -> Iterator[RestartableUnit]:
     """Yield the unit of the node's load balancer, with the command that checks its configuration."""
     if entry := balancer_of(topology, node):
-        yield RestartableUnit(entry[1].engine, CONFIG_CHECKS[entry[1].engine])
+        yield RestartableUnit(entry[1].unit, CONFIG_CHECKS[entry[1].engine])
 
 
 def log_files(topology: Topology, node: str) -> Iterator[tuple[str, str]]:
@@ -57,6 +64,11 @@ def metrics(topology: Topology) -> Iterator[Target]:
             yield Target("haproxy", node, BALANCER_PORT, "haproxy", f"metrics of the balancer of {node}")
 
 
+def statistics_secrets(topology: Topology) -> list[str]:
+    """Return the name of the statistics page's password, if a load balancer has such a page."""
+    return ["stats_password"] if any(item.engine != "lvs" for item in topology.load_balancers.values()) else []
+
+
 def accounts(topology: Topology) -> Iterator[SystemAccount]:
     """Yield the account of HAProxy, if a load balancer uses it."""
     if any(balancer.engine == "haproxy" for balancer in topology.load_balancers.values()):
@@ -66,10 +78,19 @@ def accounts(topology: Topology) -> Iterator[SystemAccount]:
 LOAD_BALANCER = Service(
     name="load_balancer",
     title="Set up load balancers",
-    roles=("haproxy", "nginx"),
+    roles=("haproxy", "nginx", "lvs"),
     on_node=on_node,
     picture=picture,
-    rules=(*rules.RULES, *backend_rules.RULES, *route_rules.RULES, *tls_rules.RULES),
+    rules=(
+        *rules.RULES,
+        *backend_rules.RULES,
+        *route_rules.RULES,
+        *tls_rules.RULES,
+        *field_rules.RULES,
+        *path_rules.RULES,
+    ),
+    cluster_rules=(path_rules.servers_listen,),
+    kernels=director.kernels,
     listeners=listeners,
     certificates=certificates,
     secrets=(
@@ -77,7 +98,7 @@ LOAD_BALANCER = Service(
             "stats_password",
             'the password of the load balancers\' statistics and metrics (user "stats")',
             password,
-            needed_names=lambda topology: ["stats_password"] if topology.load_balancers else [],
+            needed_names=statistics_secrets,
             stages=("load_balancer",),
         ),
     ),
@@ -90,6 +111,7 @@ LOAD_BALANCER = Service(
     drills=drills,
     status=(STATUS,),
     accounts=accounts,
+    stop_if_removed=(LVS_UNIT, director.METRICS_UNIT),
     confined=(
         Confinement(
             ("haproxy",),

@@ -3,7 +3,7 @@
 import json
 import shlex
 from collections.abc import Iterator, Mapping
-from typing import Any, TypedDict
+from typing import Any, NotRequired, TypedDict
 
 from cluster_cli.base.haproxy import drained_servers, haproxy_servers, stick_table_server
 from cluster_cli.base.outcome import NOT_RUN, Outcome
@@ -19,6 +19,7 @@ MARKED_DOWN_COMMAND = (
     """awk '$1 == "upstream" {u = $2} $1 == "server" && / down[ ;]/ {print u, $NF}' /etc/nginx/nginx.conf"""
 )
 ADMIN_COMMAND = "echo '{}' | socat -t 2 stdio /run/haproxy/admin.sock"
+LVS_COMMAND = "systemctl --quiet is-active cluster-lvs && python3 -IB /usr/local/lib/cluster/lvs status"
 PROBE_PROGRAM = """
 import json, socket, sys, urllib.request
 def up(s):
@@ -52,11 +53,20 @@ class BackendRow(TypedDict):
     servers: dict[str, ServerRow]
 
 
+class DirectorRow(TypedDict):
+    """The state of an LVS director. `differences` tells how its kernel's table differs from its configuration."""
+
+    connections: int
+    synchronising: bool
+    differences: list[str]
+
+
 class BalancerRow(TypedDict):
-    """A load balancer's entry in the status document."""
+    """A load balancer's entry in the status document. Only LVS has `directors`: those that have answered."""
 
     engine: str
     backends: dict[str, BackendRow]
+    directors: NotRequired[dict[str, DirectorRow]]
 
 
 def probe_targets_json(host_vars: Mapping[str, Any]) -> str:
@@ -112,6 +122,12 @@ def describe_backends(
         if balancer.engine == "haproxy":
             view = haproxy_servers(outcomes.get("backends", NOT_RUN))
             drained |= drained_servers(outcomes.get("backends", NOT_RUN))
+        elif balancer.engine == "lvs":
+            states = outcomes.get("lvs", NOT_RUN).json({}).get("backends", {})
+            view = {key: {server: row["up"] for server, row in rows.items()} for key, rows in states.items()}
+            drained |= {
+                (key, server) for key, rows in states.items() for server in rows if rows[server]["drained"]
+            }
         else:
             view = parse_probe_output(outcomes.get("probe", NOT_RUN))
             drained |= parse_marked_down(outcomes.get("drained", NOT_RUN))
@@ -154,6 +170,8 @@ def server_row(
 
 def queries(_: Topology, host: Host) -> dict[str, str]:
     """Return the status commands to run on a load balancer node. For nginx, one of them probes the servers."""
+    if "lvs" in host.groups:
+        return {"lvs": LVS_COMMAND}
     if "nginx" in host.groups:
         probe = f"python3 -c {shlex.quote(PROBE_PROGRAM)} {shlex.quote(probe_targets_json(host.vars))}"
         return {"probe": probe, "drained": MARKED_DOWN_COMMAND}
@@ -169,10 +187,35 @@ def queries(_: Topology, host: Host) -> dict[str, str]:
 
 def describe_balancers(answers: QueryResults) -> dict[str, BalancerRow]:
     """Return the engine and the state of the backends for each load balancer."""
-    return {
-        name: {"engine": balancer.engine, "backends": describe_backends(balancer, answers.outcomes)}
-        for name, balancer in answers.topology.load_balancers.items()
-    }
+    rows: dict[str, BalancerRow] = {}
+    for name, balancer in answers.topology.load_balancers.items():
+        rows[name] = {"engine": balancer.engine, "backends": describe_backends(balancer, answers.outcomes)}
+        if balancer.engine == "lvs":
+            reports = {node: answers.for_query("lvs").get(node, NOT_RUN).json({}) for node in balancer.nodes}
+            rows[name]["directors"] = {node: director_row(report) for node, report in reports.items() if report}
+    return rows
+
+
+def director_row(report: Mapping[str, Any]) -> DirectorRow:
+    """Return the state of an LVS director, from the output of LVS_COMMAND."""
+    count = sum(row["connections"] for rows in report["backends"].values() for row in rows.values())
+    return {"connections": count, "synchronising": report["synchronising"], "differences": report["differences"]}
+
+
+def director_problems(name: str, balancer: BalancerRow) -> Iterator[StatusProblem]:
+    """Yield what was changed by hand in the kernels of LVS directors."""
+    for node, row in balancer.get("directors", {}).items():
+        if not row["synchronising"]:
+            yield StatusProblem(f"{name}: {node} does not synchronise its connections", "cluster up")
+        for difference in row["differences"]:
+            yield StatusProblem(f"{name}: on {node}, {difference}", "cluster up")
+
+
+def director_rows(balancers: Mapping[str, BalancerRow]) -> Iterator[tuple[str, str]]:
+    """Yield a row with the number of open connections that each LVS director knows."""
+    for name, balancer in balancers.items():
+        if counts := [f"{node} knows {row['connections']}" for node, row in balancer.get("directors", {}).items()]:
+            yield f"connections {name}", ", ".join(counts)
 
 
 def problems(topology: Topology, document: Document) -> Iterator[str | StatusProblem]:
@@ -182,6 +225,7 @@ def problems(topology: Topology, document: Document) -> Iterator[str | StatusPro
     problem only if no server of that backend is up.
     """
     for name, balancer in STATUS.of(document).items():
+        yield from director_problems(name, balancer)
         reported = {key: backend for key, backend in balancer["backends"].items() if is_reported(backend)}
         if balancer["backends"] and not reported:
             yield f"{name}: the state of its servers is unknown, because none of its nodes reports it"
@@ -205,4 +249,6 @@ def should_get_requests(topology: Topology, balancer: str, backend: str, server:
     return weight(topology, settings.all_servers[server]) > 0
 
 
-STATUS: Status[dict[str, BalancerRow]] = Status("load_balancers", queries, describe_balancers, problems)
+STATUS: Status[dict[str, BalancerRow]] = Status(
+    "load_balancers", queries, describe_balancers, problems, director_rows
+)

@@ -223,7 +223,7 @@ def node_exporter_vars(topology: Topology, node: str, roles: Sequence[Role]) -> 
         **tls_vars("node_exporter"),
         "node_exporter_interval_seconds": topology.monitoring.interval_seconds,
         "node_exporter_units": [
-            {"name": unit, "balances": bool(balancer and unit == balancer[1].engine)} for unit in units(roles)
+            {"name": unit, "balances": bool(balancer and unit == balancer[1].unit)} for unit in units(roles)
         ],
         "node_exporter_clock": any(role.name == "ntp" for role in roles),
         "node_exporter_certificates": FOLDER,

@@ -155,6 +155,11 @@ def addresses_are_unique(topology: Topology) -> Iterator[Problem]:
     virtual = [
         ((*path, "address"), vip.address, f"a virtual IP of {name}") for path, name, vip in virtual_ips(topology)
     ]
+    virtual += [
+        ((*path, "gateway"), vip.gateway, f"a gateway of {name}")
+        for path, name, vip in virtual_ips(topology)
+        if vip.gateway
+    ]
     moving = topology.pacemaker.addresses if topology.pacemaker else {}
     virtual += [(path, address, f"the address of {path[2]} in Pacemaker") for path, address in moving.items()]
     for path, address, description in [*main, *per_network, *ipv6, *virtual]:

@@ -119,12 +119,13 @@ time:
 
 load_balancers:
   edge:
-    engine: haproxy # or `nginx`, which has no active health checks
+    engine: haproxy # or `nginx`, which has no active health checks, or `lvs`, the kernel's balancer
     nodes: [lb1, lb2]
     virtual_ips: # each node holds one address, and takes over the other address if the other node fails
       - address: "{net}.100"
         prefer: lb1 # the node that holds this address while all nodes are healthy
         router_id: 100 # virtual router ID (VRID), unique in the network; default: the last octet
+        # gateway: "{net}.110" # only for lvs: servers behind NAT reply through it; default: the virtual IP
         # config: | # your own lines for this address's block in keepalived.conf
         #   track_interface {
         #     eth1
@@ -207,6 +208,15 @@ load_balancers:
       #   mode: tcp
       #   balance: source
       #   one_at_a_time: true # one server gets all connections while it is up; only for haproxy in mode tcp
+      # names: # only for lvs
+      #   nodes: [web1, web2]
+      #   port: 53
+      #   mode: udp
+      #   forwarding: direct # or `nat`, or `tunnel`
+      #   scheduler: mh # one of the kernel's schedulers, instead of `balance`
+      #   sticky: source
+      #   sticky_timeout: 5m
+    # drain_timeout: 30s # only for lvs: how long to wait for the connections of a server that is drained or removed
     stats: # the load balancer's statistics page and metrics, on each node's own address
       port: 8404
       # allow: [10.0.0.0/24, 10.8.0.0/16] # networks that may read them, besides the operators; default: the nodes

@@ -8,6 +8,7 @@ sites      The enabled sites of web servers, by service.
 units      The known services that are running or that start at boot. Each maps to whether it is running now.
 neighbours The ufw and firewalld that are in use (see cluster_node/firewalls/report.py).
 firewalls  The other nftables tables that drop incoming connections.
+ipvs       The kernel's virtual services, as in "tcp 10.0.0.1:80", unless the cluster's director runs.
 filtered   Whether the cluster's firewall is active.
 accepted   The services that a user agreed to replace in an earlier run.
 """
@@ -147,6 +148,15 @@ def other_firewall_tables() -> list[str]:
     return active
 
 
+def virtual_services(table: str) -> list[str]:
+    """Return the services in the text of /proc/net/ip_vs, whose numbers are hexadecimal."""
+    services = []
+    for kind, address, port in re.findall(r"^(TCP|UDP|SCTP|FWM) +(\[\S+\]|\w{8}):?(\w{4})? ", table, re.MULTILINE):
+        host = address if address.startswith("[") else ".".join(map(str, bytes.fromhex(address)))
+        services.append(f"{kind.lower()} {host}:{int(port, 16)}" if port else f"fwmark {int(address, 16)}")
+    return services
+
+
 def neighbours(filtered: bool) -> list[dict[str, Any]]:
     """Return the ufw and firewalld that are in use. A node without them does not load the code for them."""
     names = [name for name in FIREWALLS if shutil.which(FIREWALLS[name][0], path="/usr/sbin:/usr/bin")]
@@ -174,6 +184,7 @@ def report() -> dict[str, object]:
         "units": units_in_use([*CONFIGS, "ntp", "openntpd"]),
         "neighbours": known,
         "firewalls": [table for table in other_firewall_tables() if table not in known_tables],
+        "ipvs": [] if os.path.exists("/run/cluster-lvs") else virtual_services(read_text("/proc/net/ip_vs")),
         "filtered": "inet cluster" in tables,
         "accepted": json.loads(read_text(f"{STATE_DIR}/accepted.json") or "{}").get("keys", []),
     }

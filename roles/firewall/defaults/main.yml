@@ -8,6 +8,9 @@ firewall_rules: []
 # Servers that get a TCP reset if they send a packet that belongs to no known connection. Each has an `address` and a `port`.
 firewall_resets: []
 
+# Virtual services of LVS, whose packets bypass connection tracking: {protocol, address, port}.
+firewall_untracked: []
+
 # What to do with an active ufw or firewalld: `open` the same ports in it, `replace` it, or `ignore` it. Empty means `open`,
 # unless firewall_enabled is false and that firewall has no rules of the cluster.
 firewall_existing: ""

@@ -21,13 +21,13 @@ argument_specs:
             description: Name of the service that the rule is for. It appears as a comment in the ruleset.
           protocol:
             type: str
-            choices: [tcp, udp, vrrp]
+            choices: [tcp, udp, vrrp, ipip]
             required: true
-            description: Protocol that the rule permits. vrrp is IP protocol 112, which has no ports.
+            description: Protocol that the rule permits. vrrp (IP protocol 112) and ipip (4) have no ports.
           port:
             type: int
             required: true
-            description: Destination port that the rule permits. Use 0 for vrrp.
+            description: Destination port that the rule permits. Use 0 for vrrp and ipip.
           last_port:
             type: int
             description: If set, the rule permits all ports from port to last_port.
@@ -61,6 +61,14 @@ argument_specs:
             type: int
             required: true
             description: TCP port of the server.
+      firewall_untracked:
+        type: list
+        elements: dict
+        description: Virtual services of LVS, whose packets bypass connection tracking. They also need a rule.
+        options:
+          protocol: {type: str, choices: [tcp, udp], required: true, description: Protocol of the service.}
+          address: {type: str, required: true, description: IPv4 address of the service.}
+          port: {type: int, required: true, description: Port of the service.}
       firewall_existing:
         type: str
         choices: ["", open, replace, ignore]

@@ -39,5 +39,9 @@ keepalived_servers_patience: 4
 # Targets that cluster-vip-watch.service probes. meta/argument_specs.yml describes the fields. If empty, that service is not installed.
 keepalived_watch: {}
 
+# Whether the service is that of the role `lvs`. A node then sends its open connections along with an address, and gets a low priority
+# while it has no healthy server.
+keepalived_lvs: false
+
 # Additional blocks for the end of keepalived.conf.
 keepalived_extra_config: ''

@@ -45,6 +45,9 @@ argument_specs:
           interface:
             type: str
             description: Interface that gets the virtual IP, if that is not the interface on which advertisements are sent.
+          gateway:
+            type: dict
+            description: A further `address`, with its prefix length, that moves along. It goes to the interface with the address `beside`.
           config:
             type: str
             description: Additional lines for the vrrp_instance block.
@@ -89,6 +92,9 @@ argument_specs:
           keepalived_service on this node. `peers` lists one port for every other node. `servers` lists one port for every backend
           server. Without `servers`, packet loss and isolation are not detected. If this variable is empty,
           cluster-vip-watch.service is not installed.
+      keepalived_lvs:
+        type: bool
+        description: Whether keepalived_service is that of the role `lvs`.
       keepalived_extra_config:
         type: str
         description: Additional blocks for the end of keepalived.conf.

@@ -45,3 +45,10 @@
     argv: "{{ [__keepalived_library ~ '/hand-over', 'move'] + __keepalived_instances_to_move }}"
   changed_when: false # the reload above causes the move, and has already reported the change
   when: keepalived_preempt and __keepalived_held_instances['stdout'] | default('') | length > 0
+
+# A keepalived that ran before has now removed its own virtual services, which can have the same addresses and ports.
+- name: Restore the virtual services of LVS
+  ansible.builtin.include_role:
+    name: lvs
+    tasks_from: repair
+  when: keepalived_lvs and __keepalived_service_result is changed and not ansible_check_mode

@@ -8,6 +8,8 @@ __keepalived_config: /etc/keepalived/keepalived.conf
 __keepalived_track_files: /run/keepalived-follow
 __keepalived_states: /run/keepalived-states
 
+__keepalived_announce: /usr/bin/python3 -IB /usr/local/lib/cluster/lvs announce
+
 __keepalived_watch_unit: /etc/systemd/system/cluster-vip-watch.service
 __keepalived_watch_program: /usr/local/lib/cluster/vip-watch
 __keepalived_watch_settings: /etc/keepalived/watch.json
@@ -74,7 +76,7 @@ __keepalived_helper_files: >-
   {%-   set _ = files.append({'path': __keepalived_library ~ '/' ~ name, 'mode': '0755',
                               'content': lookup('cluster.core.template', name ~ '.sh.j2')}) -%}
   {%- endfor -%}
-  {%- for service in ['haproxy', 'nginx'] | union([keepalived_service]) if service -%}
+  {%- for service in ['haproxy', 'nginx', 'cluster-lvs'] | union([keepalived_service]) if service -%}
   {%-   set _ = files.append({'path': '/etc/systemd/system/' ~ service ~ '.service.d/60-keepalived.conf',
                               'content': lookup('cluster.core.template', 'service-drop-in.conf.j2'),
                               'state': 'present' if service == keepalived_service else 'absent'}) -%}

@@ -25,6 +25,7 @@ def engines() -> Iterator[tuple[str, str]]:
 
 def test_every_role_of_every_service_is_tested() -> None:
     tested = {role for example in EXAMPLES for role in example.roles}
+    tested |= {"lvs", "lvs_server"}  # by tests/e2e/test_lvs.py, because their nodes are too slow for the suite
     assert {role for service in SERVICES for role in service.roles} - tested == {"selinux"}  # needs EL
 
 
@@ -37,7 +38,7 @@ def test_every_engine_is_tested() -> None:
         for entry in getattr(subject.topology, section).values()
     }
     assert ("caches", "valkey") in used
-    assert {*engines()} - used == set()
+    assert {*engines()} - used == {("load_balancers", "lvs")}  # see tests/e2e/test_lvs.py
 
 
 @pytest.mark.parametrize("subject", SUBJECTS, ids=str)

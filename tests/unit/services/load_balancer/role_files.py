@@ -42,7 +42,8 @@ def render_template(role: str, file: str, variables: dict[str, Any]) -> str:
 
 def role_variables(role: str, kind: str) -> dict[str, Any]:
     """Return the variables that a role defines in `kind`, which is "defaults" or "vars"."""
-    return dict(LOADER.load(role_text(f"{role}/{kind}/main.yml")))
+    path = f"{role}/{kind}/main.yml"
+    return dict(LOADER.load(role_text(path))) if (ROOT / "roles" / path).exists() else {}
 
 
 def role_text(path: str) -> str:

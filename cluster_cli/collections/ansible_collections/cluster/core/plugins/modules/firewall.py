@@ -45,7 +45,7 @@ options:
     suboptions:
       name: {description: Name of the nftables counter of the rule., type: str}
       who: {description: The service that listens on the port., type: str}
-      protocol: {description: 'tcp, udp or vrrp.', type: str}
+      protocol: {description: 'tcp, udp, vrrp or ipip.', type: str}
       port: {description: Destination port., type: int}
       last_port: {description: Last port of a range that begins at C(port)., type: int}
       addresses: {description: 'Destination addresses; all if empty.', type: list, elements: str}

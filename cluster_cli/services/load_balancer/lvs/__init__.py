@@ -1,0 +1,1 @@
+"""The engine lvs, which balances connections in the kernel."""

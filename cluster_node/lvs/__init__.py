@@ -1,0 +1,1 @@
+"""The programs of LVS directors and of their real servers."""
