@@ -91,6 +91,12 @@ databases:
     through: edge
     schemas: [shop]
     accounts: {shop: {schemas: [shop]}}""",
+    "pacemaker": """\
+pacemaker:
+  nodes: [lb1, lb2, web1]
+  fencing: {sbd: {watchdog: /dev/watchdog}}
+  groups:
+    print: {address: 10.0.0.110, service: cups, ports: [631]}""",
     "applications": """\
 applications:
   shop: {nodes: [web1, web2], user: www-data, databases: {main: shop}, secrets: [session_key]}""",

@@ -69,6 +69,8 @@ e2e/node_kinds: [cluster_cli/operations/rolling/*, cluster_cli/render/node_edits
 e2e/opentofu_cluster: [cluster_cli/providers/virtual/*, cluster_cli/*/opentofu*]
 e2e/own_alerts: [monitoring, alertmanager]
 e2e/own_kernel: [cluster_cli/providers/containers/*, cluster_cli/contract/kernels.py]
+e2e/pacemaker: [pacemaker, corosync]
+e2e/pacemaker_faults: [pacemaker, corosync, fencing]
 e2e/parallel_stages: [cluster_cli/runs/schedule.py]
 e2e/php: [web]
 e2e/playbooks: [cluster_cli/*/playbook*.py]

@@ -306,6 +306,50 @@ coordination: # small stores for locks, leader elections and configuration
     quota: 2g # the size limit of the data, beyond which writes fail; for ZooKeeper, use `memory: 512m` instead
     backup: true # the backup nodes store snapshots, and test that they can be restored
 
+# pacemaker: # keeps any service running on one of several nodes; `cluster init --template pacemaker` has a lab
+#   nodes: [app1, app2] # three or more, or two with a quorum device
+#   quorum_device: lb1
+#   links: [cluster, management] # the networks over which Corosync talks
+#   token: 3s # a member that is silent for this long is fenced
+#   corosync_config: | # your own sections for corosync.conf
+#     logging {
+#       debug: on
+#     }
+#   fencing: # required; in a lab, `ipmi: {}` is enough
+#     ipmi: # or `redfish:`, with the same fields
+#       user: fence
+#       password: bmc_password # the name of a secret
+#       nodes: {app1: {address: 10.0.9.1}, app2: {address: 10.0.9.2, options: {cipher: 17}}}
+#     agents:
+#       pdu: {agent: fence_apc_snmp, plugs: {app1: "1", app2: "2"}, options: {ip: 10.0.9.9}}
+#     sbd: {watchdog: /dev/watchdog, softdog: false, disks: [/dev/disk/by-id/wwn-0x60], timeout: 30s}
+#     levels: [[ipmi], [pdu], [sbd]] # the order in which they are tried
+#     action: reboot # or "off"
+#     delay: 0s # the head start of the node with more resources
+#   properties: {no-quorum-policy: stop}
+#   resource_defaults: {resource-stickiness: 100}
+#   operation_defaults: {timeout: 100s}
+#   drbd: # disks that are replicated between two members
+#     files: {nodes: [app1, app2], disk: /dev/disk/by-id/wwn-0x61, minor: 0, options: {net: {max-buffers: 8000}}}
+#   resources: # with any agent
+#     queue:
+#       agent: ocf:pacemaker:Stateful
+#       params: {}
+#       secrets: {} # parameters that get the value of a secret
+#       meta: {priority: 1}
+#       operations: [{name: monitor, interval: 10s, role: Promoted, on_fail: demote}]
+#       clone: {promotable: true}
+#   groups: # each runs on one node
+#     files:
+#       filesystem: {drbd: files, directory: /srv/files, type: ext4} # or `device:` for a shared disk
+#       address: 10.0.0.110
+#       service: nginx
+#       ports: [80]
+#   constraints:
+#     location: [{resource: files, node: app1, score: 50}]
+#     colocation: [{resource: files, with_resource: queue, with_role: Promoted}]
+#     order: [{first: queue, first_action: promote, then: files, then_action: start, kind: Mandatory}]
+
 # applications: # your own software; its nodes get addresses and passwords in /etc/cluster/applications/NAME
 #   shop:
 #     nodes: [web1, web2]

@@ -11,6 +11,7 @@ from typing import Any
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
 from cluster_cli.services.monitoring.alerts import rule_groups
+from cluster_cli.services.pacemaker.service import PACEMAKER
 from cluster_cli.services.sites.service import SITES
 from cluster_cli.topology.model import Topology
 
@@ -19,6 +20,7 @@ from .command import CHECKOUT
 TOPOLOGY = CHECKOUT / "tests" / "golden" / "inventories" / "monitoring.yml"  # has everything that can be monitored
 TWO_SITES = CHECKOUT / "inventories" / "two-sites" / "topology.yml"  # has the alerts that TOPOLOGY lacks
 SHARE_SITES = CHECKOUT / "tests/golden/inventories/share-sites.yml"
+FAILOVER = CHECKOUT / "tests/golden/inventories/pacemaker.yml"
 MONITORING_NODE = "mon1"
 STEP = 15  # seconds between two values of a series
 MARGIN = 120  # seconds that a rule is allowed to take to fire, in addition to its `for` duration
@@ -94,6 +96,7 @@ def redis(part: str = "cache", info: str = "", **values: float) -> dict[str, str
 
 CACHE = {"instance": "rep1", "cache": "sessions", "job": "node"}
 EXPORTER = 'cluster_unit_active{instance="rep1",unit="cluster-cache-metrics"}'
+LINK = 'cluster_pacemaker_link_up{{instance="n1",node="n2",link="{}"}}'
 HAS_MAJORITY = redis("sentinel", redis_up=1, redis_sentinel_master_ckquorum_status=1)
 FOLLOWING = 'cluster_site_following{database="main",group="west"}'
 COPYING = 'cluster_share_site_following{share="uploads",group="west"}'
@@ -492,6 +495,23 @@ CASES: tuple[Case, ...] = (
             [(0.1, WEEK), (0.6, DAY)],  # the alert AnswersSlow fires instead
         )
     ),
+    Case(
+        "PacemakerFencingFailed",
+        *single_series("cluster_pacemaker_fencing_failed", 1, 0, node="n1", reason="Timeout"),
+    ),
+    Case("PacemakerNoQuorum", *single_series("cluster_pacemaker_quorum", 0, 1, instance="n1")),
+    Case("PacemakerResourceDown", *single_series("cluster_pacemaker_resource_running", 0, 1, resource="web")),
+    Case(
+        "PacemakerResourceFailing",
+        *single_series("cluster_pacemaker_resource_barred", 1, 0, resource="web", node="n1"),
+    ),
+    Case(
+        "PacemakerLinkDown",
+        {LINK.format(0): constant(0), LINK.format(1): constant(1)},
+        {LINK.format(0): constant(0), LINK.format(1): constant(0)},  # the other node is down
+        {"instance": "n1", "node": "n2", "link": "0"},
+    ),
+    Case("PacemakerQuorumDeviceLost", *single_series("cluster_pacemaker_quorum_device_up", 0, 1, instance="n1")),
     Case("CoordinationNoLeader", *single_series("etcd_server_has_leader", 0, 1, instance="web1")),
     Case(
         "CoordinationNoLeader",
@@ -680,12 +700,15 @@ def rules(cluster_topology: Topology) -> Rules:
 
 
 def all_groups() -> list[dict[str, Any]]:
-    """Return the groups of rules of the topology with all services, plus a group with the site alerts."""
+    """Return the groups of rules of the topology with all services, plus a group with the alerts that it lacks."""
     site_rules = []
     for path in (TWO_SITES, SHARE_SITES):
         sites = parse(path.read_text(encoding="utf-8") + "monitoring: {nodes: [witness1]}\n")
         assert sites.monitoring
         site_rules += [alert.as_rule() for alert in SITES.alerts(sites, sites.monitoring)]
+    failover = parse(FAILOVER.read_text(encoding="utf-8"))
+    assert failover.monitoring
+    site_rules += [alert.as_rule() for alert in PACEMAKER.alerts(failover, failover.monitoring)]
     return [*rule_groups(cluster_of(topology()), MONITORING_NODE), {"name": "sites", "rules": site_rules}]
 
 
