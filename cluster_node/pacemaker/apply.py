@@ -48,7 +48,7 @@ def change(text: str) -> Row:
     wanted = ET.fromstring(request["configuration"])  # noqa: S314
     wait_for(lambda: cluster_state().get("quorum"), JOIN_SECONDS, "this node has no quorum; see: cluster status")
     if not any(map(merge.is_owned, merge.section(cib.read(), "resources"))):
-        wait_for_members(request["members"])
+        begin(request["members"])
     result, before = look(text), cluster_state()
     if not result["actions"] and not result["diff"] and not broken(before, wanted):
         return result
@@ -67,8 +67,12 @@ def change(text: str) -> Row:
     return result
 
 
-def wait_for_members(members: list[str]) -> None:
-    """Wait for all members of a new cluster. With fence devices, it would reboot those that it has never seen."""
+def begin(members: list[str]) -> None:
+    """Prepare a new cluster. Wait for all members, because fence devices would reboot those that were never seen.
+
+    A machine may have booted with its package's configuration. The CIB of that time has a node of its own, and it
+    must never count as the newer one.
+    """
 
     def missing() -> list[str]:
         states = cluster_state().get("nodes", {})
@@ -80,6 +84,9 @@ def wait_for_members(members: list[str]) -> None:
         lambda: f"a new cluster needs all its members, and {', '.join(missing())} did not join; see: cluster logs",
         period=1,
     )
+    for node in cluster_state()["nodes"].keys() - {*members}:
+        run("crm_node", "--force", "--remove", node)
+    run("cibadmin", "--modify", "--xml-text", '<cib admin_epoch="admin_epoch++"/>')
 
 
 def former_members(state: Row, request: Row) -> list[str]:

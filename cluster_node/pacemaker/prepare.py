@@ -12,7 +12,7 @@ from functools import partial
 from cluster_node.base.commands import command_output, run, systemctl
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.steps import run_step
-from cluster_node.pacemaker.state import Row, listed_nodes, parse_keys
+from cluster_node.pacemaker.state import OWN_ID, Row, listed_nodes, parse_keys
 
 AGENTS = "/usr/lib/ocf/resource.d"
 
@@ -39,14 +39,15 @@ def prepare(text: str, *, changing: bool) -> Row:
 
 
 def compare_links(text: str) -> Row:
-    """Return whether Corosync can reload. It refuses another address for a link that it uses."""
-    running = listed_nodes(parse_keys(command_output("corosync-cmapctl", "nodelist.", seconds=10)))
+    """Return whether Corosync can reload. It cannot take another ID, or another address for a link in use."""
+    keys = parse_keys(command_output("corosync-cmapctl", "nodelist.", "runtime.votequorum.", seconds=10))
+    running, members = listed_nodes(keys), json.loads(text)
     same = all(
         running.get(str(member["id"]), {}).get(f"ring{link}_addr", address) == address
-        for member in json.loads(text)
+        for member in members
         for link, address in member["addresses"].items()
     )
-    return {"reloadable": same}
+    return {"reloadable": same and keys.get(OWN_ID) in {str(member["id"]) for member in members}}
 
 
 def main() -> None:

@@ -9,6 +9,7 @@ from cluster_node.base.commands import command_output
 
 Row = dict[str, Any]
 SECONDS = 10
+OWN_ID = "runtime.votequorum.this_node_id"
 FENCE_EVENTS = 10  # only the latest are reported
 NODE_STATES = ("unclean", "pending", "shutdown", "maintenance", "standby", "online")  # the first that applies
 REFUSING_CODES = ("2", "5")  # of an agent: invalid parameter, not installed
@@ -50,7 +51,7 @@ def parse_links(settings: str, statistics: str) -> dict[str, dict[str, bool]]:
     nodes = listed_nodes(keys)
     for key, value in parse_keys(statistics).items():
         match = re.fullmatch(r"stats\.knet\.node(\d+)\.link(\d+)\.connected", key)
-        if match and match[1] in nodes and match[1] != keys.get("runtime.votequorum.this_node_id"):
+        if match and match[1] in nodes and match[1] != keys.get(OWN_ID):
             links.setdefault(nodes[match[1]]["name"], {})[match[2]] = value == "1"
     return links
 

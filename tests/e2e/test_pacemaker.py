@@ -10,7 +10,7 @@ from cluster_cli.topology.addresses import lab_subnet
 from cluster_cli.topology.templates import render_template
 
 from .conftest import Stack, running_lab
-from .support.command import Done, cluster
+from .support.command import Done, cluster, wait_for
 from .support.data_tier import only_in_drills
 
 pytestmark = only_in_drills
@@ -22,7 +22,9 @@ BY_HAND = '<primitive id="mine" class="ocf" provider="heartbeat" type="Dummy"/>'
 @pytest.fixture(scope="module")
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     text = render_template("pacemaker", NAME).replace(str(lab_subnet(NAME)).removesuffix("0/24"), SUBNET[:-4])
-    with running_lab(tmp_path_factory.mktemp("pacemaker") / NAME, text) as stack:
+    with running_lab(
+        tmp_path_factory.mktemp("pacemaker") / NAME, text, "--only", "lab", "--only", "base"
+    ) as stack:
         yield stack
 
 
@@ -45,6 +47,20 @@ def assert_served_by(lab: Stack, node: str) -> None:
     assert status["pacemaker"]["fencing"] == [], "no change may fence a node"
     with urllib.request.urlopen(f"http://{ADDRESS}/", timeout=10) as response:
         assert b"nginx" in response.read()
+
+
+def test_the_resources_of_an_earlier_cluster_are_refused(lab: Stack) -> None:
+    lab.on("n2", f"echo '{BY_HAND}' >/var/lib/pacemaker/cib/cib.xml")
+    assert "n2: /var/lib/pacemaker/cib has the resources of another" in run(lab, "up", code=1).err
+    lab.on("n2", "rm /var/lib/pacemaker/cib/cib.xml")
+
+
+def test_a_first_run_is_continued_after_a_node_has_booted_with_the_packages_defaults(lab: Stack) -> None:
+    lab.on("n2", "systemctl start pacemaker")
+    wait_for("a cluster of one node", lambda: "Online" in lab.on("n2", "crm_mon -1; true"), 120, every=2)
+    run(lab, "up")
+    assert_served_by(lab, lab.holder(ADDRESS))
+    print(run(lab, "status"))
 
 
 def test_a_switchover_moves_the_group_and_is_no_drift(lab: Stack) -> None:

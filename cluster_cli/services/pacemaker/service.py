@@ -31,6 +31,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.sources import client_sources, node_sources
 
 REPORTER = "cluster-pacemaker-metrics"
+CIB_FOLDER = "/var/lib/pacemaker/cib"
 KEY_BYTES = 128  # the least that Corosync accepts
 
 
@@ -141,8 +142,20 @@ def refuse_vanishing_members(topology: Topology, answers: NodeOutputs) -> None:
         )
 
 
+def refuse_foreign_configuration(topology: Topology, answers: NodeOutputs) -> None:
+    """Raise ClusterError if a new member has stored the resources of another cluster."""
+    members = topology.pacemaker.nodes if topology.pacemaker else ()
+    if nodes := [node for node in members if answers.get(node, {}).get("foreign")]:
+        raise ClusterError(
+            f"{', '.join(nodes)}: {CIB_FOLDER} has the resources of another Pacemaker cluster",
+            why="Pacemaker could prefer that configuration to the cluster's, and start its resources",
+            hint=f"stop Pacemaker there, move the files of {CIB_FOLDER} elsewhere, then: cluster up",
+        )
+
+
 def check(topology: Topology, answers: NodeOutputs, _: ValidSecrets) -> None:
-    """Raise ClusterError if the topology has dropped a node that the cluster still needs."""
+    """Raise ClusterError if the topology has dropped a node that is still needed, or a member has a past."""
+    refuse_foreign_configuration(topology, answers)
     refuse_vanishing_members(topology, answers)
     drbd.refuse_lost_primaries(topology, answers)
 
@@ -176,7 +189,7 @@ PACEMAKER = Service(
     status=(STATUS, GROUPS, DRBD_STATUS),
     picture=picture,
     precheck=Precheck("pacemaker.members", lambda *_: (), check),
-    data_folders=drbd.DATA_FOLDERS,
+    data_folders={CIB_FOLDER: "the configuration of Pacemaker", **drbd.DATA_FOLDERS},
     needs=("certificates", "shares"),
     data_advice={"pacemaker": "To keep its resources, save `cibadmin --query`, and describe them in the topology"},
     waits_for_peers=("corosync-qdevice",),
