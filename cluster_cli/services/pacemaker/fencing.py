@@ -1,11 +1,13 @@
 """Declare the fencing of Pacemaker's members: its part of the CIB, the role `fencing`, and the lab's secret."""
 
 from collections.abc import Iterator
+from math import ceil
 from secrets import token_hex
 
 from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.contract.kernels import KernelNeed
 from cluster_cli.contract.service import Cluster, Role
+from cluster_cli.services.pacemaker.corosync import device_timeouts
 from cluster_cli.services.pacemaker.fence_devices import (
     IPMI_AGENTS,
     LAB_SECRET,
@@ -21,11 +23,13 @@ from cluster_cli.services.pacemaker.fence_devices import (
 from cluster_cli.services.pacemaker.fence_rules import rules
 from cluster_cli.services.pacemaker.parts import Level, Location, Part, Primitive
 from cluster_cli.topology.fencing import Fencing, Sbd
+from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 
 __all__ = ["SECRETS", "kernels", "on_node", "part", "resource_defaults", "rules"]
 
 MONITOR = {"name": "monitor", "interval": "60s", "timeout": "60s"}
+REJOIN_MARGIN_SECONDS = 6  # for the agent to see that the power is back
 SECRETS = (
     SecretDeclaration(
         LAB_SECRET,
@@ -108,12 +112,26 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     variables = {
         "fencing_node": node,
         "fencing_members": list(members),
+        "fencing_rejoin_seconds": rejoin_seconds(topology),
         "fencing_devices": [device_variables(device) for device in found if device.id != WATCHDOG],
         "fencing_agent_packages": list(packages),
         "fencing_packages": [package for names in own.values() for package in names],
         "fencing_sbd": sbd_variables(topology, fencing, fencing.sbd) if fencing.sbd else {},
     }
     yield Role("fencing", variables, packages)
+
+
+def rejoin_seconds(topology: Topology) -> int:
+    """Return how long after its reset a node must stay away, so that the others can complete its fencing.
+
+    They first form a membership without it. By corosync.conf(5), that takes the token, which grows by 650 ms for
+    each member above two, and then 1.2 tokens for the consensus. A quorum device adds its own wait.
+    """
+    pacemaker = topology.pacemaker
+    assert pacemaker
+    token = pacemaker.token + 650 * max(0, len(pacemaker.nodes) - 2)
+    device = max(device_timeouts(pacemaker)) if pacemaker.quorum_device else 0
+    return ceil((2.2 * token + device) / SECOND) + REJOIN_MARGIN_SECONDS
 
 
 def agent_package(agent: str) -> str:

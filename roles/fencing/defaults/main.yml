@@ -1,6 +1,7 @@
 ---
 fencing_node: "{{ inventory_hostname }}"
 fencing_members: ["{{ fencing_node }}"]
+fencing_rejoin_seconds: 15
 fencing_devices: []
 fencing_agent_packages: []
 fencing_packages: []

@@ -5,6 +5,7 @@ argument_specs:
     options:
       fencing_node: {type: str, description: Name of this node in Pacemaker.}
       fencing_members: {type: list, elements: str, description: Names of all members.}
+      fencing_rejoin_seconds: {type: int, description: Time from the beginning of a boot until Corosync may start.}
       fencing_devices:
         type: list
         elements: dict

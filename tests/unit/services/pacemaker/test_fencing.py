@@ -115,3 +115,8 @@ def test_removing_a_node_removes_its_controller_and_plugs() -> None:
     found = {row.id: row for row in fencing.part(parse(remove(text(RACK), "n1"))).primitives}
     assert "fence-ipmi-n1" not in found
     assert found["fence-pdu-a"].params["pcmk_host_map"] == "n4:4"
+
+
+def test_a_reset_node_stays_away_until_the_others_have_a_membership_without_it() -> None:
+    assert fencing.rejoin_seconds(parse(text(RACK))) > 4.3 + 1.2 * 4.3
+    assert fencing.rejoin_seconds(parse(text(RACK + "  token: 20s"))) > 21.3 + 1.2 * 21.3
