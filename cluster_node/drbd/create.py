@@ -22,8 +22,8 @@ from cluster_node.base.files import write_atomically
 from cluster_node.base.steps import run_step
 from cluster_node.base.waiting import wait_for
 from cluster_node.drbd.state import (
-    CONNECTED,
     FOLDER,
+    PRIMARY,
     UP_TO_DATE,
     Row,
     drbdadm,
@@ -115,14 +115,19 @@ def is_new(row: Row) -> bool:
     name = row["name"]
     if name not in running() or generation(name) != JUST_CREATED:
         return False
-    state = wait_for(
-        lambda: (found := running()[name])["peer_disk"] != "DUnknown" and found,
+    wait_for(
+        lambda: running()[name]["peer_disk"] != "DUnknown",
         CONNECT_SECONDS,
         f"this copy of {name} is empty, and does not connect to {row['peer']['name']} at "
         f"{row['peer']['address']}:{row['port']}. A new copy needs the other node; see: journalctl -k",
         period=1,
     )
-    if not state or (state["disk"], state["peer_disk"]) != ("Inconsistent", "Inconsistent"):
+    state = running()[name]
+    if (state["replication"], state["disk"], state["peer_disk"]) != (
+        "Established",
+        "Inconsistent",
+        "Inconsistent",
+    ):
         return False
     if is_managed(name):
         raise RefusedError(
@@ -141,8 +146,7 @@ def make_filesystem(row: Row) -> Iterator[str]:
         drbdadm("new-current-uuid", "--clear-bitmap", name)  # two empty disks need not be copied
     if not os.path.exists(mark):
         return
-    if not is_managed(name):
-        wait_for(lambda: is_in_sync(running()[name]), CONNECT_SECONDS, f"the copies of {name} do not connect")
+    if not is_managed(name) and wait_for_peer(name)["peer_role"] != PRIMARY:
         drbdadm("primary", name)
         if not describe_disk(device)["signatures"]:
             run(f"mkfs.{row['filesystem']}", *MKFS_OPTIONS[row["filesystem"]], device)
@@ -153,9 +157,14 @@ def make_filesystem(row: Row) -> Iterator[str]:
     run("sync", FOLDER)
 
 
-def is_in_sync(state: Row) -> bool:
-    """Return whether both copies are connected and have the same data."""
-    return (state["connection"], state["disk"], state["peer_disk"]) == (CONNECTED, UP_TO_DATE, UP_TO_DATE)
+def wait_for_peer(name: str) -> Row:
+    """Return the state as soon as both copies are up to date. Raises RefusedError."""
+
+    def state_in_sync() -> Row | None:
+        state = running()[name]
+        return state if state["disk"] == state["peer_disk"] == UP_TO_DATE else None
+
+    return wait_for(state_in_sync, CONNECT_SECONDS, f"the new copies of {name} do not connect; see: journalctl -k")
 
 
 def report(actions: Iterator[str]) -> Row:

@@ -50,9 +50,9 @@ def room(name: str) -> Row:
 
 
 def connect(name: str) -> None:
-    """Make a resource listen for the other node."""
-    if state_of(name)["connection"] == "StandAlone":
-        drbdadm("connect", name)
+    """Make a running resource attach its disk, and listen for the other node."""
+    state_of(name)
+    drbdadm("adjust", name)
 
 
 def ban(name: str, node: str) -> str:
@@ -130,7 +130,7 @@ def discard(name: str, node: str) -> None:
     drbdadm("connect", "--discard-my-data", name)
     failure = f"{name} does not connect to the other node; see: journalctl -k"
     try:
-        wait_for(lambda: state_of(name)["connection"] == CONNECTED, CONNECT_SECONDS, failure, period=1)
+        wait_for(lambda: state_of(name)["replication"] != "Off", CONNECT_SECONDS, failure, period=1)
     except RefusedError:
         drbdadm("disconnect", name)  # the permission to discard must not outlast this command
         raise

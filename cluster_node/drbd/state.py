@@ -52,6 +52,7 @@ def resource_row(objects: dict[str, dict[str, str]]) -> Row:
         "suspended": own.get("suspended", "no") != "no",
         "connection": link.get("connection", "StandAlone"),
         "replication": peer.get("replication", "Off"),
+        "peer_role": link.get("role", "Unknown"),
         "peer_disk": peer.get("peer-disk", "DUnknown"),
         "size": 1024 * int(device.get("size", 0)),
         "out_of_sync": 1024 * int(peer.get("out-of-sync", 0)),

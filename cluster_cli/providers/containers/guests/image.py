@@ -24,7 +24,7 @@ CONTAINERFILE = """FROM {node_image}
 COPY install.sh /run/install.sh
 RUN sh /run/install.sh {packages} && systemctl disable auditd corosync corosync-qdevice pacemaker
 COPY {programs} {home}/
-RUN chmod 755 {home}/init.sh && systemctl mask e2scrub_reap.service
+RUN chmod 755 {home}/init.sh && systemctl mask e2scrub_reap.service logd.service
 """
 
 

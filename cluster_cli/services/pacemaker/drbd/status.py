@@ -118,7 +118,7 @@ def copy_problem(name: str, row: DrbdRow, node: str) -> StatusProblem:
         return StatusProblem(f"{subject} is stopped", "cluster up")
     if copy["disk"] == "Diskless":
         return StatusProblem(
-            f"{subject} has lost its disk", f"repair the disk, then: cluster rejoin {node} {name}"
+            f"{subject} has lost its disk", f"with a new disk: cluster up; or else: cluster rejoin {node} {name}"
         )
     if row["resync_bytes"] is not None:
         return StatusProblem(f"{subject} is catching up: {resync_text(row)}", "cluster status --watch")

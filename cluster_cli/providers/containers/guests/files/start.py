@@ -16,7 +16,7 @@ import sys
 import tarfile
 import time
 import uuid
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple, TypedDict
@@ -199,6 +199,15 @@ def uml_command(
     ]
 
 
+def processor_for(links: Sequence[Link], allowed: Collection[int]) -> int:
+    """Return the processor of the host for user-mode-linux. Nodes with consecutive addresses get different ones.
+
+    Each system call in the guest switches between two processes of the host, which is much faster on one processor.
+    """
+    address = links[0].address.partition("/")[0]
+    return sorted(allowed)[sum(map(int, address.split("."))) % len(allowed)]
+
+
 def start(settings: Settings, links: Sequence[Link]) -> "subprocess.Popen[bytes]":
     """Prepare everything, and start the hypervisor."""
     for end in ("in", "out"):
@@ -216,6 +225,7 @@ def start(settings: Settings, links: Sequence[Link]) -> "subprocess.Popen[bytes]
     memory = RUN / "memory"  # user-mode-linux keeps the guest's memory in an executable file
     memory.mkdir()
     call("mount", "-t", "tmpfs", "-o", f"size={settings['memory'] + 64}m", "memory", memory)
+    os.sched_setaffinity(0, {processor_for(links, os.sched_getaffinity(0))})
     argv, variables = uml_command(settings, disks, links, line), {**os.environ, "TMPDIR": str(memory)}
     return subprocess.Popen(argv, stdin=subprocess.DEVNULL, env=variables, pass_fds=line, start_new_session=True)
 
