@@ -55,6 +55,12 @@ def connect(name: str) -> None:
     drbdadm("adjust", name)
 
 
+def disconnect(name: str) -> None:
+    """Make a resource stop listening for the other node."""
+    if state_of(name)["connection"] != "StandAlone":
+        drbdadm("disconnect", name)
+
+
 def ban(name: str, node: str) -> str:
     """Return the constraint that keeps a node from being promoted. Its ID lets `cluster up` remove it."""
     fields = {"id": f"cluster.rejoin.{name}", "rsc": f"{primitive_id(name)}-clone", "node": node}
@@ -66,7 +72,7 @@ def retire(name: str, node: str) -> None:
     run("cibadmin", "--modify", "--allow-create", "--scope=constraints", "--xml-text", ban(name, node))
     failure = f"Pacemaker does not demote {name}; see: cluster status"
     wait_for(lambda: state_of(name)["role"] != PRIMARY, DEMOTE_SECONDS, failure, period=1)
-    drbdadm("disconnect", name)
+    disconnect(name)
     drbdadm("outdate", name)
     if (cib := read_cib()) is not None and pinned_to(cib, name) == node:
         key = f"{FENCE_PREFIX}-{name}-{primitive_id(name)}-clone"
@@ -126,12 +132,12 @@ def discard(name: str, node: str) -> None:
     require_retired(name)
     if not os.path.exists(image_path(name)):
         raise RefusedError(f"the copy of {name} has not been saved")
-    drbdadm("disconnect", name)
+    disconnect(name)
     drbdadm("connect", "--discard-my-data", name)
     failure = f"{name} does not connect to the other node; see: journalctl -k"
     try:
         wait_for(lambda: state_of(name)["replication"] != "Off", CONNECT_SECONDS, failure, period=1)
     except RefusedError:
-        drbdadm("disconnect", name)  # the permission to discard must not outlast this command
+        disconnect(name)  # the permission to discard must not outlast this command
         raise
     run("cibadmin", "--delete", "--xml-text", ban(name, node))

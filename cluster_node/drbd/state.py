@@ -2,6 +2,7 @@
 
 import os
 import re
+import subprocess
 from glob import glob
 from typing import Any
 from xml.etree import ElementTree as ET
@@ -22,15 +23,12 @@ def primitive_id(name: str) -> str:
 
 
 def drbdadm(*words: str) -> str:
-    """Run drbdadm, and return its output. Both that and its errors would otherwise show the shared secret."""
-
-    def hide(text: str) -> str:
-        return re.sub(r"\b[0-9a-f]{17,}\b", "***", text)  # an error's text may begin within the secret
-
-    try:
-        return hide(run("drbdadm", *words))
-    except RefusedError as error:
-        raise RefusedError(hide(str(error))) from None
+    """Run drbdadm, and return its output. Raises RefusedError, without the shared secret."""
+    result = subprocess.run(["drbdadm", *words], capture_output=True, text=True, errors="replace", check=False)
+    if result.returncode:
+        reason = re.sub(r"(shared-secret\W+)[^\s']+", r"\1***", result.stderr.strip())
+        raise RefusedError(f"drbdadm {words[0]} failed: {reason}")
+    return result.stdout
 
 
 def parse_events(text: str) -> dict[str, Row]:

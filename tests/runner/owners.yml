@@ -41,6 +41,7 @@ e2e/delayed: [replication]
 e2e/disk_drills: &drills [cluster_*/*drill*, cluster_cli/control/faults.py]
 e2e/dnf: [packages, preparation, cluster_cli/platforms/dnf_repositories.py, cluster_cli/operations/additional_python.py]
 e2e/drains: [keepalived, virtual_ips]
+e2e/drbd: [drbd, cluster_cli/*/pacemaker/drbd*, cluster_cli/*/disks.py, cluster_cli/control/pacemaker/files.py]
 e2e/drills: [cluster_*/*drill*, cluster_cli/control/faults.py, cluster_cli/operations/bench/*]
 e2e/drills_mysql: *drills
 e2e/drills_replication: *drills

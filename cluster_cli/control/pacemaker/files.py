@@ -33,16 +33,17 @@ def service_paused(workspace: Workspace, group: str, host: Host) -> Iterator[Non
     assert workspace.topology.pacemaker
     entry = workspace.topology.pacemaker.groups[group]
     first = next(iter(entry.resources), f"{group}-service" if entry.service else "")  # the later ones follow it
+    options = f'<meta_attributes id="{first}.restore" score="INFINITY">'
+    stopped = f'<nvpair id="{first}.restore.target-role" name="target-role" value="Stopped"/>'
 
-    def change(option: str) -> None:
-        wait = f"crm_resource --wait --timeout={WAIT_SECONDS}s"
-        command = f"crm_resource --resource {first} --meta {option} && {wait}"
+    def change(verb: str, text: str) -> None:
+        command = f"cibadmin --{verb} --xml-text {quote(text)} && crm_resource --wait --timeout={WAIT_SECONDS}s"
         if first and (reply := ssh.run(host, command, timeout=WAIT_SECONDS + 60)).rc:
             hint = "see: cluster status; `cluster up` starts it again"
             raise ClusterError(f"{first} did not stop or start", where=host.name, why=reply.err.strip(), hint=hint)
 
     try:
-        change("--set-parameter target-role --parameter-value Stopped")
+        change("modify", f'<primitive id="{first}">{options}{stopped}</meta_attributes></primitive>')
         yield
     finally:
-        change("--delete-parameter target-role")
+        change("delete", f"{options}</meta_attributes>")

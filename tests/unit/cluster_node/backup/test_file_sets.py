@@ -121,3 +121,12 @@ def test_many_files_are_counted_in_little_memory() -> None:
     tracemalloc.stop()
     assert count == 2000
     assert peak < 300_000
+
+
+def test_files_that_move_have_one_history(repository: FakeRepository, monkeypatch: pytest.MonkeyPatch) -> None:
+    moving = {**FILE_SET, "moves": True}
+    fake_nodes(monkeypatch, {"web1": "/srv/www is not mounted here", "web2": archive("two")})
+    file_sets.fetch(SETTINGS, moving, repository)
+    fake_nodes(monkeypatch, {"web1": archive("one"), "web2": "/srv/www is not mounted here"})
+    file_sets.fetch(SETTINGS, moving, repository)
+    assert file_sets.verify(SETTINGS, moving, repository) == {"files": {"web1": 1}}

@@ -202,7 +202,7 @@ def uml_command(
 def processor_for(links: Sequence[Link], allowed: Collection[int]) -> int:
     """Return the processor of the host for user-mode-linux. Nodes with consecutive addresses get different ones.
 
-    Each system call in the guest switches between two processes of the host, which is much faster on one processor.
+    Each system call in the guest switches between two processes of the host. That is faster on one processor.
     """
     address = links[0].address.partition("/")[0]
     return sorted(allowed)[sum(map(int, address.split("."))) % len(allowed)]
