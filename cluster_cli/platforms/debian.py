@@ -57,7 +57,7 @@ PACKAGES = {
     "nginx": (AUTHORITIES, NGINX, "libnginx-mod-stream"),
     "node_exporter": ("prometheus-node-exporter",),
     "ntp": ("chrony",),
-    "pacemaker": ("pacemaker", "pacemaker-cli-utils", "psmisc", "resource-agents"),
+    "pacemaker": ("kmod", "pacemaker", "pacemaker-cli-utils", "psmisc", "resource-agents"),
     "prometheus": ("prometheus",),
     "quorum_device": ("corosync-qnetd", "openssl"),
     "redis": ("{}-sentinel", "{}-server", "{}-tools"),  # for the engines redis and valkey
