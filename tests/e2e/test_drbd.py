@@ -7,7 +7,7 @@ import pytest
 
 from cluster_cli.providers.containers.image import TEST_IMAGE_VARIABLE
 
-from .conftest import Stack, lab_folder, remove_earlier_labs, remove_lab
+from .conftest import KEPT_LABS_DIR, Stack, lab_folder, remove_earlier_labs, remove_lab
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import only_in_drills
 from .support.drills import assert_drills_passed, drill
@@ -66,7 +66,8 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
         assert first.code == 0, first
         yield Stack(folder, first)
     finally:
-        remove_lab(folder)
+        if not KEPT_LABS_DIR:
+            remove_lab(folder)
 
 
 def on(lab: Stack, node: str, command: str) -> str:
