@@ -5,8 +5,7 @@ from typing import Any
 from cluster_cli.control.caches.control import CACHES
 from cluster_cli.control.commands import Control, SiteVerb, Target, Verb
 from cluster_cli.control.database.control import DATABASE
-from cluster_cli.control.pacemaker.control import PACEMAKER
-from cluster_cli.control.pacemaker.drbd import DRBD
+from cluster_cli.control.pacemaker.control import DRBD, PACEMAKER
 from cluster_cli.control.selection import select_instance, select_sites
 from cluster_cli.control.shares.control import SHARES
 from cluster_cli.render.workspace import Workspace

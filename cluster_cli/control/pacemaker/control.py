@@ -13,7 +13,7 @@ from cluster_cli.control.live import (
     ignore_progress,
     refuse_to_apply,
 )
-from cluster_cli.control.pacemaker.drbd import refuse_outdated_copy
+from cluster_cli.control.pacemaker.drbd import LiveDrbd, Rejoin, instances, refuse_outdated_copy
 from cluster_cli.control.plan import Plan, refusal_error, refuse_unknown_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.pacemaker.status import PROGRAM, QUERY, PacemakerRow, describe_cluster
@@ -90,3 +90,4 @@ class Switchover:
 
 
 PACEMAKER = Control[LiveGroup, LiveGroup](LiveGroup.kind, instances=groups, commands={"switchover": Switchover()})
+DRBD = Control[LiveDrbd, LiveDrbd](LiveDrbd.kind, instances=instances, commands={"rejoin": Rejoin()})

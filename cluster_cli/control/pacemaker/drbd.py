@@ -8,7 +8,6 @@ from typing import Any
 
 from cluster_cli.base.counts import format_size
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.control.commands import Control
 from cluster_cli.control.live import (
     Live,
     ProgressReporter,
@@ -163,6 +162,3 @@ class Rejoin:
         live.report("", f"saved on {node}; to see its files there: mount -o loop {image['path']} /mnt")
         live.step(winner, "connect")
         live.step(node, "discard", node)
-
-
-DRBD = Control[LiveDrbd, LiveDrbd](LiveDrbd.kind, instances=instances, commands={"rejoin": Rejoin()})
