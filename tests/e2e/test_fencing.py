@@ -53,9 +53,9 @@ hardening: {enabled: false}
 pacemaker:
   nodes: [n1, n2]
   quorum_device: judge
-  token: 6s
+  token: 5s
   groups: {front: {address: 10.89.107.100}}
-  fencing: {sbd: {timeout: 30s}}
+  fencing: {sbd: {timeout: 25s}}
 """
 SECRETS = {"rack_user": "user-5c1d0e77a9b3", "rack_password": "it's $ecret 8e41b07f6d2a"}
 # Prints the logs, and the present and past versions of the CIB.

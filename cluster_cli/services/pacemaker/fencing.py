@@ -125,13 +125,14 @@ def rejoin_seconds(topology: Topology) -> int:
     """Return how long after its reset a node must stay away, so that the others can complete its fencing.
 
     They first form a membership without it. By corosync.conf(5), that takes the token, which grows by 650 ms for
-    each member above two, and then 1.2 tokens for the consensus. A quorum device adds its own wait.
+    each member above two, and then 1.2 tokens for the consensus. A quorum device and sbd add their waits.
     """
     pacemaker = topology.pacemaker
     assert pacemaker
     token = pacemaker.token + 650 * max(0, len(pacemaker.nodes) - 2)
     device = max(device_timeouts(pacemaker)) if pacemaker.quorum_device else 0
-    return ceil((2.2 * token + device) / SECOND) + REJOIN_MARGIN_SECONDS
+    watchdog = 2 * sbd_seconds(pacemaker.fencing.sbd) if pacemaker.fencing.sbd else 0
+    return ceil((2.2 * token + device) / SECOND) + watchdog + REJOIN_MARGIN_SECONDS
 
 
 def agent_package(agent: str) -> str:
