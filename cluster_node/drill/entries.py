@@ -29,6 +29,7 @@ class Store:
         writers: The number of threads that write, each with its own connection.
         pause: The seconds between two writes of a writer.
         back_off: The seconds between a failure and the writer's next connection.
+        is_local: Whether the service can be used only on its active node. A failure to connect is then no result.
         settings: The settings that the service declares, and these:
             mark: A random text that keeps the entries of different drills apart.
             node: The node on which this program runs; empty on the control machine.
@@ -37,6 +38,7 @@ class Store:
     """
 
     writers, pause, back_off = 3, 0.1, 0.25
+    is_local = False
 
     def __init__(self, settings: Settings, turn: int) -> None:
         self.settings, self.turn = settings, turn
@@ -86,7 +88,8 @@ class EntryWriters:
                 with closing(self.store(client, next(turns))) as store:
                     self._write_until_failure(client["name"], store, numbers)
             except ERRORS as error:
-                self.report(client["name"], REFUSED, next(numbers), error_text(error))
+                if not self.store.is_local:
+                    self.report(client["name"], REFUSED, next(numbers), error_text(error))
             self.stopping.wait(self.store.back_off)
 
     def _write_until_failure(self, name: str, store: Store, numbers: Iterator[int]) -> None:

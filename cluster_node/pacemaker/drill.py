@@ -10,14 +10,13 @@ from glob import glob
 from pathlib import Path
 
 from cluster_node.base.commands import run
-from cluster_node.drill.entries import EntryWriters, Settings, Store
-from cluster_node.drill.verdict import REFUSED, Report
+from cluster_node.drill.entries import Settings, Store
 
 
 class Entries(Store):
     """The lines of one file for each node."""
 
-    writers, back_off = 1, 0.1
+    writers, back_off, is_local = 1, 0.1, True
 
     def __init__(self, settings: Settings, turn: int) -> None:
         super().__init__(settings, turn)
@@ -40,13 +39,3 @@ class Entries(Store):
     def remove(self, _numbers: Sequence[int]) -> None:
         """Remove the directory, with the files of all drills."""
         shutil.rmtree(self.settings["folder"])
-
-
-def Clients(clients: Sequence[Settings], report: Report) -> EntryWriters:  # noqa: N802  # see drill/clients.py
-    """Return writers that are silent while their node does not have the file system."""
-
-    def report_writes(client: str, kind: str, number: int = 0, reason: str = "") -> None:
-        if kind != REFUSED:
-            report(client, kind, number, reason)
-
-    return EntryWriters(Entries, clients, report_writes)
