@@ -11,7 +11,6 @@ No step forces a node to be primary, or discards a copy. So DRBD alone decides w
 
 import json
 import os
-import shutil
 from collections.abc import Iterator
 from glob import glob
 
@@ -85,8 +84,8 @@ def needs_adjusting(name: str) -> bool:
 
 
 def look(text: str) -> Row:
-    """Return what would change on a node that has DRBD. The inspection of disks reports the empty ones."""
-    names = [row["name"] for row in json.loads(text)] if shutil.which("drbdadm") else []
+    """Return what would change. The inspection of disks reports the empty ones."""
+    names = [row["name"] for row in json.loads(text)]
     return report(f"reload DRBD resource {name}" for name in names if needs_adjusting(name))
 
 

@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import subprocess
 from glob import glob
 from typing import Any
@@ -59,7 +60,7 @@ def resource_row(objects: dict[str, dict[str, str]]) -> Row:
 
 def running() -> dict[str, Row]:
     """Return the resources that run on this node."""
-    if not os.path.exists("/proc/drbd"):
+    if not (os.path.exists("/proc/drbd") and shutil.which("drbdsetup")):
         return {}
     return parse_events(run("drbdsetup", "events2", "--now", "--statistics", "all"))
 
