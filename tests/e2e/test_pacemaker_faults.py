@@ -121,8 +121,8 @@ def under_a_client(lab: Stack, name: str) -> Iterator[None]:
     assert max(counts) == 1
 
 
-def fenced(lab: Stack) -> list[tuple[str, str]]:
-    return [(row["node"], row["at"]) for row in lab.status()["pacemaker"]["fencing"] if row["status"] == "success"]
+def fenced(lab: Stack) -> list[str]:
+    return [row["node"] for row in lab.status()["pacemaker"]["fencing"] if row["status"] == "success"]
 
 
 @pytest.mark.parametrize("fault", ["node-killed", "node-frozen", "node-cut-off", "process-killed", "stop-fails"])
@@ -133,8 +133,7 @@ def test_the_service_returns_by_itself(lab: Stack, fault: str) -> None:
         assert_drills_passed(result)
         [row] = result.json["drills"]
         assert (row["nodes"], row["unmeasured"], len(row["clients"])) == ([node], {}, 2)
-    victims = [name for name, at in fenced(lab) if at not in {at for _, at in before}]
-    assert victims == ([] if fault == "process-killed" else [node])
+    assert fenced(lab)[len(before) :] == ([] if fault == "process-killed" else [node])
     assert (lab.holder(ADDRESS) == node) == (fault == "process-killed")
 
 
