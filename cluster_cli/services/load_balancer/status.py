@@ -123,7 +123,7 @@ def describe_backends(
             view = haproxy_servers(outcomes.get("backends", NOT_RUN))
             drained |= drained_servers(outcomes.get("backends", NOT_RUN))
         elif balancer.engine == "lvs":
-            states = outcomes.get("lvs", NOT_RUN).json({}).get("backends", {})
+            states = director_report(outcomes).get("backends", {})
             view = {key: {server: row["up"] for server, row in rows.items()} for key, rows in states.items()}
             drained |= {
                 (key, server) for key, rows in states.items() for server in rows if rows[server]["drained"]
@@ -191,9 +191,14 @@ def describe_balancers(answers: QueryResults) -> dict[str, BalancerRow]:
     for name, balancer in answers.topology.load_balancers.items():
         rows[name] = {"engine": balancer.engine, "backends": describe_backends(balancer, answers.outcomes)}
         if balancer.engine == "lvs":
-            reports = {node: answers.for_query("lvs").get(node, NOT_RUN).json({}) for node in balancer.nodes}
+            reports = {node: director_report(answers.outcomes.get(node, {})) for node in balancer.nodes}
             rows[name]["directors"] = {node: director_row(report) for node, report in reports.items() if report}
     return rows
+
+
+def director_report(outcomes: Mapping[str, Outcome]) -> dict[str, Any]:
+    """Return the output of LVS_COMMAND on a node; empty if it has none."""
+    return outcomes.get("lvs", NOT_RUN).json(dict[str, Any]())
 
 
 def director_row(report: Mapping[str, Any]) -> DirectorRow:
