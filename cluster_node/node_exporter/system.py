@@ -19,7 +19,7 @@ def unit_rows(expected: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
     states = {row[0].removesuffix(".service"): row[2] for row in map(str.split, lines.splitlines())}
     for unit in expected if states else ():
         labels = {"unit": unit["name"], "balances": "yes" if unit["balances"] else "no"}
-        yield "unit_active", labels, int(states.get(unit["name"]) == "active")
+        yield "unit_active", labels, int(states.get(unit["name"]) in ("active", "reloading"))
     for name in (name for name, state in states.items() if state == "failed"):
         yield "unit_failed", {"unit": name}, 1
 

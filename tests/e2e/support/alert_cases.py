@@ -10,6 +10,7 @@ from typing import Any
 
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
+from cluster_cli.services.load_balancer.lvs.alerts import lvs_alerts
 from cluster_cli.services.monitoring.alerts import rule_groups
 from cluster_cli.services.pacemaker.service import PACEMAKER
 from cluster_cli.services.sites.service import SITES
@@ -21,6 +22,7 @@ TOPOLOGY = CHECKOUT / "tests" / "golden" / "inventories" / "monitoring.yml"  # h
 TWO_SITES = CHECKOUT / "inventories" / "two-sites" / "topology.yml"  # has the alerts that TOPOLOGY lacks
 SHARE_SITES = CHECKOUT / "tests/golden/inventories/share-sites.yml"
 FAILOVER = CHECKOUT / "tests/golden/inventories/pacemaker.yml"
+LVS = CHECKOUT / "tests/golden/inventories/lvs.yml"
 MONITORING_NODE = "mon1"
 STEP = 15  # seconds between two values of a series
 MARGIN = 120  # seconds that a rule is allowed to take to fire, in addition to its `for` duration
@@ -111,6 +113,7 @@ FREE_INODES, FILES = (
 )
 MEM = 'node_memory_Mem{}_bytes{{instance="db1"}}'
 CERT = 'cluster_certificate_not_{}_seconds{{instance="db1",certificate="monitoring"}}'
+KNOWN = 'cluster_lvs_connections{{instance="{}",address="192.0.2.100",state="active"}}'
 HELD = 'cluster_virtual_ip_held{{instance="{}",address="192.0.2.100"}}'
 WRITES = 'cluster_database_writable{{instance="{}",database="{}"}}'
 RESPONSES = 'haproxy_backend_http_responses_total{{instance="lb1",proxy="shop",code="{}"}}'
@@ -280,6 +283,13 @@ CASES: tuple[Case, ...] = (
         {HELD.format("lb1"): constant(1), HELD.format("lb2"): constant(0)},
         {"address": "192.0.2.100"},
         "2",
+    ),
+    Case("DirectorNotSynchronised", *single_series("cluster_lvs_synchronising", 0, 1, instance="lb2")),
+    Case(
+        "DirectorNotSynchronised",
+        {HELD.format("lb1"): constant(1), KNOWN.format("lb1"): constant(5), KNOWN.format("lb2"): constant(0)},
+        {HELD.format("lb1"): constant(1), KNOWN.format("lb1"): constant(0), KNOWN.format("lb2"): constant(5)},
+        {"instance": "lb2"},
     ),
     Case(
         "BalancerDown",
@@ -709,6 +719,7 @@ def all_groups() -> list[dict[str, Any]]:
     failover = parse(FAILOVER.read_text(encoding="utf-8"))
     assert failover.monitoring
     site_rules += [alert.as_rule() for alert in PACEMAKER.alerts(failover, failover.monitoring)]
+    site_rules += [alert.as_rule() for alert in lvs_alerts(parse(LVS.read_text(encoding="utf-8")), urgent=30)]
     return [*rule_groups(cluster_of(topology()), MONITORING_NODE), {"name": "sites", "rules": site_rules}]
 
 

@@ -21,14 +21,17 @@ def collect_rows(name: str, argument: object, monkeypatch: pytest.MonkeyPatch, o
 
 def test_each_unit_has_a_metric(monkeypatch: pytest.MonkeyPatch) -> None:
     units = [{"name": "haproxy", "balances": True}, {"name": "ssh", "balances": False}]
+    units.append({"name": "cluster-lvs", "balances": True})
     output = """haproxy.service   loaded    failed   failed  HAProxy
 old.timer         loaded    failed   failed  What was once
 ssh.service       loaded    active   running OpenBSD Secure Shell server
 sshd.service      not-found inactive dead    sshd.service
+cluster-lvs.service loaded  reloading reload It waits for the clients of a drained server
 """
     assert collect_rows("unit_rows", units, monkeypatch, output) == [
         ("unit_active", {"unit": "haproxy", "balances": "yes"}, 0),
         ("unit_active", {"unit": "ssh", "balances": "no"}, 1),
+        ("unit_active", {"unit": "cluster-lvs", "balances": "yes"}, 1),
         ("unit_failed", {"unit": "haproxy"}, 1),
         ("unit_failed", {"unit": "old.timer"}, 1),
     ]
