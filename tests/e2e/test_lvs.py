@@ -85,7 +85,9 @@ while True:
     server.sendmsg([socket.gethostname().encode()], [(level, kind, bytes(4) + info[8:] * 2)], 0, client)
 """
 HAPROXY_PORT = 8080
-HAPROXY = f"""defaults
+HAPROXY = f"""global
+  maxconn 1000
+defaults
   mode tcp
   timeout connect 2s
   timeout client 30s
@@ -340,7 +342,7 @@ def test_direct_routing_is_compared_with_haproxy_on_the_same_node(lab: Stack) ->
     wait_for_holder(lab, "lb1")
     start = "systemd-run --collect --unit compared haproxy -db -f /run/compared.cfg"
     on(lab, "lb1", f"echo {shlex.quote(HAPROXY)} >/run/compared.cfg; {start}")
-    on(lab, "lb1", f"until ss -Hltn sport {HAPROXY_PORT} | grep -q .; do sleep 0.2; done")
+    on(lab, "lb1", f"until ss -Hltn sport = :{HAPROXY_PORT} | grep -q .; do sleep 0.2; done")
 
     def rate(port: int) -> float:
         load = wrk.run_load(f"http://{VIP}:{port}/healthz", VIP, None, connections=16, seconds=4)
