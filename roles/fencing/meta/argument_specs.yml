@@ -23,7 +23,7 @@ argument_specs:
         type: dict
         description: Settings of sbd; empty for no sbd.
         options:
-          watchdog: {type: str, description: The watchdog device; empty for that of softdog.}
+          watchdog: {type: str, description: The watchdog device; empty for that of softdog in a lab.}
           softdog: {type: bool, description: Whether to load the kernel's software watchdog.}
           disks: {type: list, elements: str, description: The shared disks.}
           seconds: {type: int, description: Timeout of the watchdog.}

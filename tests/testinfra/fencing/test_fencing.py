@@ -22,11 +22,13 @@ for file in files:
     if b'value="%s"' % value in cib and len(value) >= 12:  # a short one may be the user's name, too
         print(f"the CIB has the content of {file}")
 """
+SBD_FILES = "ls -l /proc/$(systemctl show --value --property=MainPID sbd)/fd"
 
 
 def other_members(node):
-    """Return the members that a node may have to fence."""
-    return [name for name in node.vars["fencing_members"] if name != node.name]
+    """Return the other members that have a device. Pacemaker lists a watchdog only on the watchdog's own node."""
+    fenced = {name for device in node.vars["fencing_devices"] for name in device["plugs"]}
+    return [name for name in node.vars["fencing_members"] if name != node.name and name in fenced]
 
 
 def known_devices(node):
@@ -39,8 +41,9 @@ COLLECT = {
     "answers": "python3 -IB /usr/local/lib/cluster/fencing",
     "known": known_devices,
     "leaks": Program(LEAKS, ()),
+    "registered": lambda node: "stonith_admin --list-registered" if node.vars["fencing_sbd"] else "true",
     "sbd": units.state("sbd"),
-    "watchdog": lambda node: "ls -l /proc/$(cat /run/sbd.pid)/fd" if node.vars["fencing_sbd"] else "true",
+    "watchdog": lambda node: SBD_FILES if node.vars["fencing_sbd"] else "true",
 }
 
 
@@ -61,3 +64,4 @@ def test_sbd_runs_and_holds_the_watchdog(node, observed):
         pytest.skip("the cluster has no sbd")
     assert observed["sbd"].stdout.split() == ["active", "enabled"]
     assert "/dev/watchdog" in observed["watchdog"].stdout
+    assert node.vars["fencing_sbd"]["disks"] or "watchdog" in observed["registered"].stdout.split()
