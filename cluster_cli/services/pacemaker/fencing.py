@@ -108,17 +108,17 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     own = {name: agent.packages for name, agent in fencing.agents.items() if agent.packages}
     # The role installs sbd itself, after its checks, because Corosync does not start without an installed sbd.
     packaged = (device.agent for device in found if device.name not in (*own, SBD))
-    packages = tuple(dict.fromkeys(map(agent_package, packaged)))
+    agents = list(dict.fromkeys(map(package_word, packaged)))
     variables = {
         "fencing_node": node,
         "fencing_members": list(members),
         "fencing_rejoin_seconds": rejoin_seconds(topology),
         "fencing_devices": [device_variables(device) for device in found if device.id != WATCHDOG],
-        "fencing_agent_packages": list(packages),
+        "fencing_agents": agents,
         "fencing_packages": [package for names in own.values() for package in names],
         "fencing_sbd": sbd_variables(topology, fencing, fencing.sbd) if fencing.sbd else {},
     }
-    yield Role("fencing", variables, packages)
+    yield Role("fencing", variables, tuple(f"fencing/agent:{word}" for word in agents))
 
 
 def rejoin_seconds(topology: Topology) -> int:
@@ -135,10 +135,10 @@ def rejoin_seconds(topology: Topology) -> int:
     return ceil((2.2 * token + device) / SECOND) + watchdog + REJOIN_MARGIN_SECONDS
 
 
-def agent_package(agent: str) -> str:
-    """Return the neutral name of an agent's package."""
+def package_word(agent: str) -> str:
+    """Return what the name of an agent's package calls the agent."""
     name = IPMI_AGENTS[0] if agent in IPMI_AGENTS else agent
-    return "fencing/agent:" + name.removeprefix("fence_").replace("_", "-")
+    return name.removeprefix("fence_").replace("_", "-")
 
 
 def device_variables(device: Device) -> dict[str, object]:

@@ -17,7 +17,7 @@ argument_specs:
           params: {type: dict, required: true, description: Parameters of the agent.}
           files: {type: list, elements: str, required: true, description: Names of the secrets that the role writes.}
           secrets: {type: dict, required: true, description: 'Names of the secrets that Pacemaker passes, by parameter.'}
-      fencing_agent_packages: {type: list, elements: str, description: Neutral names of the agents' packages.}
+      fencing_agents: {type: list, elements: str, description: 'Agents to install, as their packages call them: ipmilan.'}
       fencing_packages: {type: list, elements: str, description: Further packages.}
       fencing_sbd:
         type: dict
