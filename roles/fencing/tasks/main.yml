@@ -1,7 +1,9 @@
 ---
 - name: Install the fence agents
   cluster.core.packages:
-    name: "{{ lookup('cluster.core.platform', 'packages', *(fencing_agents | map('regex_replace', '^', 'fencing/agent:') | list)) + fencing_packages }}"
+    name: >-
+      {{ lookup('cluster.core.platform', 'packages', *(fencing_agents | map('regex_replace', '^', 'fencing/agent:') | list))
+         + fencing_packages }}
   when: (fencing_agents + fencing_packages) | length > 0
 
 - name: Write the passwords, the program that asks the devices, and Corosync's wait after a boot
