@@ -1,6 +1,7 @@
 """DRBD under a group, on nodes with their own kernel: a power cut, a split brain, a new disk and a restore."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from typing import Any
 from urllib.request import ProxyHandler, build_opener
 
 import pytest
@@ -76,10 +77,22 @@ def on(lab: Stack, node: str, command: str) -> str:
     return result.stdout.strip()
 
 
+def status_when(lab: Stack, description: str, condition: Callable[[Any], object]) -> Any:
+    """Return the first status that meets a condition. A slow node does not answer every query in time."""
+    seen: list[Any] = []
+
+    def is_met() -> object:
+        seen.append(lab.status())
+        return condition(seen[-1])
+
+    wait_for(description, is_met, 600, every=10)
+    return seen[-1]
+
+
 def roles(lab: Stack) -> tuple[str, str]:
     """Wait for a healthy cluster, and return the primary and the secondary."""
-    wait_for("a healthy status", lambda: lab.status()["healthy"], 600, every=5)
-    return ("n1", "n2") if lab.status()["drbd"]["data"]["primary"] == "n1" else ("n2", "n1")
+    primary = status_when(lab, "a healthy status", lambda status: status["healthy"])["drbd"]["data"]["primary"]
+    return {"n1": ("n1", "n2"), "n2": ("n2", "n1")}[primary]
 
 
 def write(lab: Stack, node: str, name: str, folder: str = FOLDER) -> None:
@@ -107,12 +120,13 @@ def test_a_disk_with_data_is_erased_only_if_it_is_named(lab: Stack) -> None:
 def test_no_synced_write_is_lost_with_the_power_and_the_old_primary_rejoins(lab: Stack) -> None:
     old, new = roles(lab)
     # --force, because a slow node may miss the query with which the drill checks the health again.
-    result = drill(lab, "pacemaker/web/node-killed", "--seconds", "30", "--force")
+    result = drill(lab, "pacemaker/web/node-killed", "--seconds", "30", "--node", old, "--force")
     assert_drills_passed(result)
     [row] = result.json["drills"]
     assert (row["nodes"], row["unmeasured"], len(row["clients"])) == ([old], {}, 2)
     assert roles(lab) == (new, old)
-    assert old in [event["node"] for event in lab.status()["pacemaker"]["fencing"] if event["status"] == "success"]
+    events = status_when(lab, "a quorum", lambda status: status["pacemaker"]["quorum"])["pacemaker"]["fencing"]
+    assert old in [event["node"] for event in events if event["status"] == "success"]
     write(lab, new, "second")
     run(lab, "switchover", "web")
     assert (roles(lab), page("first"), page("second")) == ((old, new), "first", "second")
@@ -126,7 +140,7 @@ def test_a_split_brain_is_reported_and_its_repair_keeps_the_losing_side(lab: Sta
     write(lab, winner, "kept")
     on(lab, loser, "umount /mnt; udevadm settle; drbdadm secondary data; drbdadm connect data")
     on(lab, winner, f"{MAINTENANCE} --delete-parameter maintenance")
-    wait_for("the split brain", lambda: lab.status()["drbd"]["data"]["split_brain"], 300, every=5)
+    status_when(lab, "the split brain", lambda status: status["drbd"]["data"]["split_brain"])
     status = run(lab, "status", code=1)
     print(status.out, status.err)
     assert f"cluster rejoin {loser} data" in status.out + status.err
@@ -136,7 +150,9 @@ def test_a_split_brain_is_reported_and_its_repair_keeps_the_losing_side(lab: Sta
     assert "cannot be drained now" in run(lab, "node", "drain", winner, code=1).err
     assert "--yes" in run(lab, "rejoin", loser, code=2).err
     print(run(lab, "rejoin", loser, "--yes").err)
-    [image] = lab.status()["drbd"]["data"]["copies"][loser]["saved"]
+    [image] = status_when(lab, "health", lambda status: status["healthy"])["drbd"]["data"]["copies"][loser][
+        "saved"
+    ]
     assert on(lab, loser, f"mount -o loop {image} /mnt; cat /mnt/first /mnt/lost; umount /mnt") == "firstlost"
     assert roles(lab) == (winner, loser)
     run(lab, "switchover", "web")
