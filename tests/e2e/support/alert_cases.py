@@ -12,6 +12,7 @@ from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
 from cluster_cli.services.load_balancer.lvs.alerts import lvs_alerts
 from cluster_cli.services.monitoring.alerts import rule_groups
+from cluster_cli.services.pacemaker.drbd.declarations import alerts as drbd_alerts
 from cluster_cli.services.pacemaker.service import PACEMAKER
 from cluster_cli.services.sites.service import SITES
 from cluster_cli.topology.model import Topology
@@ -99,6 +100,8 @@ def redis(part: str = "cache", info: str = "", **values: float) -> dict[str, str
 CACHE = {"instance": "rep1", "cache": "sessions", "job": "node"}
 EXPORTER = 'cluster_unit_active{instance="rep1",unit="cluster-cache-metrics"}'
 LINK = 'cluster_pacemaker_link_up{{instance="n1",node="n2",link="{}"}}'
+PEER_COPY = 'node_drbd_disk_state_is_up_to_date{instance="n1",device="drbd0",node="remote"}'
+OWN_ROLE = 'node_drbd_node_role_is_primary{instance="n1",device="drbd0",node="local"}'
 HAS_MAJORITY = redis("sentinel", redis_up=1, redis_sentinel_master_ckquorum_status=1)
 FOLLOWING = 'cluster_site_following{database="main",group="west"}'
 COPYING = 'cluster_share_site_following{share="uploads",group="west"}'
@@ -522,6 +525,13 @@ CASES: tuple[Case, ...] = (
         {"instance": "n1", "node": "n2", "link": "0"},
     ),
     Case("PacemakerQuorumDeviceLost", *single_series("cluster_pacemaker_quorum_device_up", 0, 1, instance="n1")),
+    Case("DrbdSplitBrain", *single_series("cluster_drbd_split_brain", 1, 0, resource="data")),
+    Case(
+        "DrbdNotReplicated",
+        {PEER_COPY: constant(0), OWN_ROLE: constant(1)},
+        {PEER_COPY: constant(0), OWN_ROLE: constant(0)},  # only the primary reports it
+        {"instance": "n1", "device": "drbd0", "node": "remote"},
+    ),
     Case("CoordinationNoLeader", *single_series("etcd_server_has_leader", 0, 1, instance="web1")),
     Case(
         "CoordinationNoLeader",
@@ -719,6 +729,8 @@ def all_groups() -> list[dict[str, Any]]:
     failover = parse(FAILOVER.read_text(encoding="utf-8"))
     assert failover.monitoring
     site_rules += [alert.as_rule() for alert in PACEMAKER.alerts(failover, failover.monitoring)]
+    replicated = parse(FAILOVER.with_name("drbd.yml").read_text(encoding="utf-8"))
+    site_rules += [alert.as_rule() for alert in drbd_alerts(replicated, failover.monitoring)]
     site_rules += [alert.as_rule() for alert in lvs_alerts(parse(LVS.read_text(encoding="utf-8")), urgent=30)]
     return [*rule_groups(cluster_of(topology()), MONITORING_NODE), {"name": "sites", "rules": site_rules}]
 

@@ -143,3 +143,8 @@ def test_a_stopped_node_changes_its_kind_only_with_consent(
     with pytest.raises(NodesWithDataError) as raised:
         lab.up([replace(NODE, guest=wanted)], "admin", "key", lambda *_: None)
     assert "own kernel" in raised.value.why
+
+
+def test_neighbours_in_user_mode_linux_get_different_processors_of_those_allowed() -> None:
+    links = [[start.Link("eth0", "", f"192.0.2.{host}/24")] for host in (11, 12)]
+    assert {start.processor_for(row, {4, 6}) for row in links} == {4, 6}
