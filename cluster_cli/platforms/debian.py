@@ -11,6 +11,7 @@ MARIADB = (MARIADB_BACKUP, "mariadb-client", "mariadb-server")
 MYSQL = ("mysql-client", "mysql-server", PYMYSQL)
 RSYSLOG = ("logrotate", "rsyslog", "rsyslog-relp")
 AUTHORITIES, NFTABLES, NGINX, RESTIC = "ca-certificates", "nftables", "nginx-light", "restic"
+E2FSPROGS, OPENSSL, SBD = "e2fsprogs", "openssl", "sbd"
 KEEPALIVED, KMOD = "keepalived", "kmod"
 CONTROLLER_PACKAGE = "openipmi"  # has ipmi_sim, which the control machine runs for a lab
 SUDO, UPDATES = "sudo", "unattended-upgrades"
@@ -29,15 +30,15 @@ PACKAGES = {
     "blackbox_exporter": ("prometheus-blackbox-exporter",),
     "certificates": ("python3-cryptography",),
     "corosync": ("corosync",),
-    "corosync/device": ("corosync-qdevice", "openssl"),
+    "corosync/device": ("corosync-qdevice", OPENSSL),
     "distance": ("iptables",),
     "doorbell": (PYMYSQL,),
     "drbd": ("drbd-utils", KMOD),
-    "drbd/ext4": ("e2fsprogs",),
+    "drbd/ext4": (E2FSPROGS,),
     "drbd/xfs": ("xfsprogs",),
     "etcd": ("etcd-client", "etcd-server"),
     "fencing/agent": ("fence-agents-{}",),  # for each agent, with "-" in place of "_"
-    "fencing/sbd": ("fence-agents-sbd", "sbd"),
+    "fencing/sbd": ("fence-agents-sbd", SBD),
     "firewall": (NFTABLES,),
     "galera": ("galera-4", *MARIADB, SOCAT, TIME_ZONES),
     "garbd": ("galera-arbitrator-4",),
@@ -57,9 +58,9 @@ PACKAGES = {
     "nginx": (AUTHORITIES, NGINX, "libnginx-mod-stream"),
     "node_exporter": ("prometheus-node-exporter",),
     "ntp": ("chrony",),
-    "pacemaker": ("kmod", "pacemaker", "pacemaker-cli-utils", "psmisc", "resource-agents"),
+    "pacemaker": (KMOD, "pacemaker", "pacemaker-cli-utils", "psmisc", "resource-agents"),
     "prometheus": ("prometheus",),
-    "quorum_device": ("corosync-qnetd", "openssl"),
+    "quorum_device": ("corosync-qnetd", OPENSSL),
     "redis": ("{}-sentinel", "{}-server", "{}-tools"),  # for the engines redis and valkey
     "redis/exporter": ("prometheus-redis-exporter",),
     "redis/server": ("{}-server",),
@@ -126,7 +127,7 @@ IMAGE = LabImage(
     )
 )
 GUEST_PACKAGES = (
-    *("linux-image-amd64", "busybox-static", "e2fsprogs", KMOD, "qemu-guest-agent", "qemu-system-x86", "udev"),
+    *("linux-image-amd64", "busybox-static", E2FSPROGS, KMOD, "qemu-guest-agent", "qemu-system-x86", "udev"),
     "user-mode-linux",
 )
 
@@ -187,7 +188,7 @@ DEBIAN_12 = replace(
         **PACKAGES,
         "fencing/agent": ("fence-agents",),
         "fencing/agent:ipmilan": ("fence-agents", "ipmitool"),
-        "fencing/sbd": ("fence-agents", "sbd"),
+        "fencing/sbd": ("fence-agents", SBD),
     },
     lacks=frozenset({"redis:valkey", "redis/server:valkey"}),
     versions={"MariaDB": "10.11", "HAProxy": "2.6", "keepalived": "2.2", "nginx": "1.22", "Prometheus": "2.42"},

@@ -33,7 +33,7 @@ system: {{packages: [redis-server]}}
 shares:
   disk: {{nodes: [s1, s2, s3], mount: {{path: /srv/disk, nodes: [n1, n2, n3]}}}}
 playbooks:
-  store: {{file: store.yml, before: pacemaker, nodes: [n1, n2, n3]}}
+  store: {{file: store.yml, before: pacemaker}}
 pacemaker:
   nodes: [n1, n2, n3]
   fencing: {{ipmi: {{}}}}
@@ -52,7 +52,7 @@ PLAYBOOK = f"""
   gather_facts: false
   tasks:
     - ansible.builtin.file: {{path: /srv/disk/store, state: directory, mode: "0700"}}
-      run_once: true
+      when: inventory_hostname == "n1"
     - ansible.builtin.systemd_service: {{name: redis-server, enabled: false}}
     - ansible.builtin.copy:
         dest: /etc/systemd/system/store.service

@@ -49,7 +49,7 @@ def check_members(topology: Topology) -> Iterator[Problem]:
         is_emulated = topology.traits.emulates_controllers
         yield Problem(
             PATH,
-            f"no device can fence {', '.join(lacking)}; without fencing, a resource could run on two nodes",
+            f"no device can fence {', '.join(lacking)}, so `pacemaker` could run a resource on two nodes",
             "write `fencing: {ipmi: {}}`"
             if is_emulated
             else "list each member in `ipmi`, `redfish` or `agents`; or use `sbd`",

@@ -24,7 +24,7 @@ def check_quorum(topology: Topology, pacemaker: Pacemaker) -> Iterator[Problem]:
     """Report members whose quorum does not survive a failure."""
     size, device, path = len(pacemaker.nodes), pacemaker.quorum_device, (*SECTION, "nodes")
     if size < 3 and not (size == 2 and device):
-        message = f"{'one member' if size == 1 else 'two members'} cannot keep a quorum if a node fails"
+        message = f"with {'one member' if size == 1 else 'two members'}, `pacemaker` has no quorum if a node fails"
         yield Problem(path, message, "use three members, or two and a `quorum_device`")
     elif size > MAX_NODES:
         yield Problem(path, f"Pacemaker supports at most {MAX_NODES} members", "use several clusters")
@@ -162,7 +162,6 @@ def check_units_are_free(topology: Topology, pacemaker: Pacemaker) -> Iterator[P
         ("web", topology.web, ("nginx", "apache2", "httpd")),
         ("load_balancers", topology.load_balancers, ("haproxy", "nginx", "keepalived")),
         ("databases", topology.databases, ("mariadb", "mysql", "mysqld")),
-        ("caches", topology.caches, ("redis-server", "valkey-server", "memcached")),
     )
     for section, entries, units in sections:
         for node in dict.fromkeys(node for entry in entries.values() for node in entry.nodes):

@@ -10,7 +10,7 @@ firewall:
   enabled: false # only to make the lab faster; without KVM, the firewall needs QEMU's slow emulation
 
 nodes:
-  n[1:2]: {disks: {data: {size: 1g}}} # DRBD is part of the kernel, so the lab gives these nodes their own
+  n[1:2]: {kernel: own, disks: {data: {size: 1g}}} # DRBD is part of the kernel
   q1: {}
 
 system:

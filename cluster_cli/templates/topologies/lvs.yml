@@ -12,8 +12,8 @@ firewall: {enabled: false}
 
 # Addresses are assigned in this order, so add new nodes at the end.
 nodes:
-  lb1: {memory: 512m}
-  lb2: {memory: 512m}
+  lb1: {kernel: own, memory: 512m}
+  lb2: {kernel: own, memory: 512m}
   web1: {weight: 2}
   web2: {}
   web3: {}

@@ -1,7 +1,7 @@
 ---
 drbd_node:
   name: "{{ inventory_hostname }}"
-  hostname: "{{ ansible_facts['nodename'] }}"
+  hostname: "{{ inventory_hostname_short }}"
   address: "{{ ansible_facts['default_ipv4']['address'] }}"
 # meta/argument_specs.yml describes the fields.
 drbd_resources: []

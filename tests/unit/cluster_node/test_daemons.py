@@ -14,7 +14,7 @@ DECIDING = dict(ROW.findall(PAGE.partition("## Other daemons")[0]))
 UNITS = {"watch": "vip-watch", "receiver": "log-receiver", "shipper": "log-shipper"}
 UNITS |= {name: f"galera-{name}" for name in ("reform", "catch-up", "numbering")}
 # These units run our code only to start other software, or for a single job.
-NOT_DAEMONS = ("zookeeper", "scratch@")
+NOT_DAEMONS = ("zookeeper", "scratch@", "connections")
 
 
 def daemons() -> dict[str, str]:

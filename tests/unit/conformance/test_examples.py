@@ -25,7 +25,11 @@ def engines() -> Iterator[tuple[str, str]]:
 
 def test_every_role_of_every_service_is_tested() -> None:
     tested = {role for example in EXAMPLES for role in example.roles}
-    tested |= {"lvs", "lvs_server"}  # by tests/e2e/test_lvs.py, because their nodes are too slow for the suite
+    tested |= {
+        "drbd",
+        "lvs",
+        "lvs_server",
+    }  # by drills in tests/e2e, because their nodes are too slow for the suite
     assert {role for service in SERVICES for role in service.roles} - tested == {"selinux"}  # needs EL
 
 

@@ -27,7 +27,8 @@ LAB = PLAIN + "provider: podman\ntime: {servers: [a]}\n"
 def test_declared_secrets_have_a_description_a_generator_and_a_use(known: SecretDeclaration) -> None:
     assert known.purpose
     assert not known.purpose.endswith(".")
-    assert len(known.generate()) >= 32  # the longest password that MySQL accepts for a replication source
+    # MySQL accepts at most 32 characters for a replication source, and a lab's IPMI controller 16.
+    assert len(known.generate()) >= (16 if known.name == "lab_controllers" else 32)
     assert known.generate() != known.generate()
     assert set(known.stages) <= {stage.name for stage in STAGES}
     assert known.stages or known.why_not_rotatable
