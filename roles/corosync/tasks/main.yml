@@ -16,7 +16,7 @@
   cluster.core.managed_files:
     files: >-
       {{ __corosync_files + lookup('cluster.core.program', 'pacemaker.main', path=__corosync_program)
-         + (lookup('cluster.core.program', 'pacemaker.nss', path='/usr/local/lib/cluster/corosync-nss') if corosync_quorum_device else []) }}
+         + (lookup('cluster.core.program', 'pacemaker.nss', path=__corosync_nss) if corosync_quorum_device else []) }}
   vars:
     __corosync_files:
       - path: /etc/corosync/corosync.conf

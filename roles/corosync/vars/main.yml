@@ -1,2 +1,3 @@
 ---
 __corosync_program: /usr/local/lib/cluster/pacemaker
+__corosync_nss: /usr/local/lib/cluster/corosync-nss

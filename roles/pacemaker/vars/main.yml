@@ -16,7 +16,8 @@ __pacemaker_files: >-
   {%- for unit in ['pacemaker'] + pacemaker_agents | reject('match', 'ocf:') | map('regex_replace', '^\w+:|\.service$', '') | list -%}
   {%- set _ = files.append({
     'path': '/etc/systemd/system/' ~ (unit if unit is search('\.(mount|path|socket|timer)$') else unit ~ '.service') ~ '.d/50-cluster.conf',
-    'content': '# Written by cluster.' ~ ('' if loop.first else ' Pacemaker starts this unit, so it must not start at boot.') ~ __pacemaker_newline,
+    'content': '# Written by cluster.'
+      ~ ('' if loop.first else ' Pacemaker starts this unit, so it must not start at boot.') ~ __pacemaker_newline,
   }) -%}
   {%- endfor -%}
   {%- for row in pacemaker_secrets -%}

@@ -59,7 +59,9 @@ def check_users(_: Topology, pacemaker: Pacemaker) -> Iterator[Problem]:
     """Report resources that are not the file system of exactly one group, which runs on their nodes."""
     for name in pacemaker.drbd:
         if len(groups := users(pacemaker, name)) != 1:
-            message = f"the groups {' and '.join(groups)} mount it" if groups else "no group mounts it"
+            message = (
+                f"the groups {' and '.join(groups)} mount it" if groups else "no group of `pacemaker` mounts it"
+            )
             yield Problem((*SECTION, name), message, f"give one group `filesystem: {{drbd: {name}, ...}}`")
     for name, group in pacemaker.groups.items():
         path, disk = ("pacemaker", "groups", name), group.filesystem
@@ -67,7 +69,7 @@ def check_users(_: Topology, pacemaker: Pacemaker) -> Iterator[Problem]:
             continue
         if not (resource := pacemaker.drbd.get(disk.drbd)):
             hint = did_you_mean(disk.drbd, pacemaker.drbd) or "add it to `pacemaker.drbd`"
-            yield Problem((*path, "filesystem", "drbd"), f'there is no DRBD resource "{disk.drbd}"', hint)
+            yield Problem((*path, "filesystem", "drbd"), f'`pacemaker` has no DRBD resource "{disk.drbd}"', hint)
         elif group.nodes and {*group.nodes} != {*resource.nodes}:
             yield Problem((*path, "nodes"), f"the group runs on the nodes of {disk.drbd}", "remove `nodes`")
         if disk.type not in FILESYSTEMS:
