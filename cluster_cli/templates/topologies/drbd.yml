@@ -4,7 +4,7 @@ name: {name}
 provider: podman # for your own machines: `existing`, with each node's address and its management controller
 
 network:
-  subnet: {net}.0/24
+  subnet: "{net}.0/24"
 
 firewall:
   enabled: false # only to make the lab faster; without KVM, the firewall needs QEMU's slow emulation
@@ -29,6 +29,6 @@ pacemaker:
   groups:
     web:
       filesystem: {drbd: data, directory: /var/www/html}
-      address: {net}.100
+      address: "{net}.100"
       service: nginx
       ports: [80]

@@ -6,7 +6,7 @@ provider: podman # for your own machines: `existing`, with each node's address a
 lab: {release: trixie}
 
 network:
-  subnet: {net}.0/24
+  subnet: "{net}.0/24"
 
 nodes:
   n[1:3]: {}
@@ -20,7 +20,7 @@ pacemaker:
     ipmi: {} # the lab emulates a management controller for each member
   groups:
     web:
-      address: {net}.100
+      address: "{net}.100"
       service: nginx # any systemd unit
       ports: [80]
       # filesystem: {device: /dev/disk/by-label/web, directory: /srv/web} # a disk that the nodes share
