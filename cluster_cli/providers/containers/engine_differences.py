@@ -47,6 +47,9 @@ class Dialect:
 
 
 _TMPFS_FLAGS = ("--tmpfs=/run:mode=755", "--tmpfs=/tmp:exec,mode=1777")
+# The engine's own /dev/shm has 64 MB, which Corosync and Pacemaker nearly fill, and podman can keep its files when
+# a node is killed. As on a machine, this one may take half of the memory, and is empty after each boot.
+_SHARED_MEMORY_FLAG = "--tmpfs=/dev/shm:mode=1777"
 # systemd 258 and later needs cgroup v2 (see its NEWS file). A hybrid host has both the v1 hierarchies and a v2
 # hierarchy. These flags give the node only the v2 hierarchy.
 _CGROUP_V2_FLAGS = ("--cgroupns=host", "--volume=/sys/fs/cgroup/unified:/sys/fs/cgroup:rw")
@@ -105,6 +108,7 @@ def node_flags(
         "--security-opt=seccomp=unconfined",
         "--security-opt=apparmor=unconfined",
         "--stop-signal=SIGRTMIN+3",
+        _SHARED_MEMORY_FLAG,
         *(f"--ulimit={name}={limit}:{limit}" for name, limit in limits.items()),
         *(["--device=/dev/fuse"] if fuse else []),
         *dialect.node_flags,

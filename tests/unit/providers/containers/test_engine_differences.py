@@ -41,3 +41,8 @@ def test_a_systemd_that_needs_cgroup_v2_gets_it_on_a_hybrid_host(dialect):
     assert [flag for flag in flags if flag.startswith("--systemd=")][-1:] != ["--systemd=always"]
     plain = node_flags(dialect, "v2", LIMITS, fuse=False)
     assert node_flags(dialect, "v2", LIMITS, fuse=False, unified=True) == plain
+
+
+@pytest.mark.parametrize("dialect", DIALECTS.values(), ids=DIALECTS)
+def test_a_node_gets_new_shared_memory_at_each_boot(dialect):
+    assert "--tmpfs=/dev/shm:mode=1777" in node_flags(dialect, "v2", LIMITS, fuse=False)
