@@ -91,6 +91,8 @@ class Service:
             receives those other roles as its third argument.
         rules: The validation rules that need only the topology.
         cluster_rules: The validation rules that need the declarations of all services.
+        role_rules: Like `cluster_rules`, for rules that need the nodes' roles. Roles can be computed only for a
+            valid topology, so these rules run only if the others find no problem.
         software: Returns the packages that the service needs, as far as some operating systems lack them.
         kernels: Returns what the service needs from the kernel of its nodes, so that a lab can pick their kind.
         disks: Returns the disks that the service's roles format.
@@ -141,6 +143,7 @@ class Service:
     on_node_last: Callable[[Cluster, str, Sequence[Role]], Iterable[Role]] = no_items
     rules: tuple[Rule, ...] = ()
     cluster_rules: tuple[Callable[[Cluster], Iterable[Problem]], ...] = ()
+    role_rules: tuple[Callable[[Cluster], Iterable[Problem]], ...] = ()
     software: Callable[[Topology], Iterable[Software]] = no_items
     kernels: Callable[[Topology], Iterable[KernelNeed]] = no_items
     disks: Callable[[Topology], Iterable[DiskUse]] = no_items

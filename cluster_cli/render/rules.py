@@ -16,6 +16,7 @@ from cluster_cli.topology.site_pairs import is_inherited, with_inherited_fields
 
 RULES: tuple[Rule, ...] = tuple(rule for service in SERVICES for rule in service.rules)
 RULES_ON_ALL = tuple(rule for service in SERVICES for rule in service.cluster_rules)
+RULES_ON_ROLES = (check_roles_run_on_systems, *(rule for service in SERVICES for rule in service.role_rules))
 
 
 def complete_topology(topology: Topology) -> Topology:
@@ -77,8 +78,12 @@ def check_file_set_names(topology: Topology) -> Iterator[Problem]:
 
 def rule_violations(topology: Topology) -> Iterator[Problem]:
     """Yield every problem that the rules find. The nodes' roles can be computed only if there is no other."""
-    problems = list(declared_violations(topology))
-    yield from problems or check_roles_run_on_systems(cluster_of(complete_topology(topology)))
+    if problems := list(declared_violations(topology)):
+        yield from problems
+        return
+    cluster = cluster_of(complete_topology(topology))
+    for rule in RULES_ON_ROLES:
+        yield from rule(cluster)
 
 
 def declared_violations(topology: Topology) -> Iterator[Problem]:

@@ -5,8 +5,8 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import wraps
 
 from cluster_cli.contract.members import majority
-from cluster_cli.contract.service import Rule
-from cluster_cli.services.pacemaker.configuration import is_promotable, own_part, units_on
+from cluster_cli.contract.service import Cluster, Rule
+from cluster_cli.services.pacemaker.configuration import configuration, is_promotable, own_part, units_on
 from cluster_cli.services.pacemaker.corosync import node_id
 from cluster_cli.services.pacemaker.parts import clone_id
 from cluster_cli.topology.addresses import cluster_subnet, separate_addresses
@@ -155,19 +155,20 @@ def check_constraints(topology: Topology, pacemaker: Pacemaker) -> Iterator[Prob
                 yield Problem((*path, "node"), f"{row.node} is not a member", "add it to `pacemaker.nodes`")
 
 
-def check_units_are_free(topology: Topology, pacemaker: Pacemaker) -> Iterator[Problem]:
-    """Report units that both Pacemaker and another section would start."""
-    part = own_part(topology, pacemaker)
-    sections = (
-        ("web", topology.web, ("nginx", "apache2", "httpd")),
-        ("load_balancers", topology.load_balancers, ("haproxy", "nginx", "keepalived")),
-        ("databases", topology.databases, ("mariadb", "mysql", "mysqld")),
-    )
-    for section, entries, units in sections:
-        for node in dict.fromkeys(node for entry in entries.values() for node in entry.nodes):
-            for unit in {*units} & {*units_on(part, node)} if node in pacemaker.nodes else ():
-                message = f"Pacemaker would start {unit} on {node}, which belongs to the section `{section}` there"
-                yield Problem(SECTION, message, "use other nodes")
+def check_units_are_free(cluster: Cluster) -> Iterator[Problem]:
+    """Report units that Pacemaker would start on a node where a role runs them, or needs them to be stopped."""
+    topology, pacemaker = cluster.topology, cluster.topology.pacemaker
+    nodes_by_clash: dict[tuple[str, str, str], list[str]] = {}
+    for node in pacemaker.nodes if pacemaker else ():
+        units = units_on(configuration(topology), node)
+        for role in (role for service in cluster.services for role in service.on_node(cluster, node) if units):
+            rivals = {*role.conflicts} - {*role.controls}
+            for verb, names in (("runs", role.units), ("disables", role.disables), ("conflicts with", rivals)):
+                for unit in (unit for unit in units if unit in names):
+                    nodes_by_clash.setdefault((unit, role.name, verb), []).append(node)
+    for (unit, name, verb), nodes in nodes_by_clash.items():
+        message = f"Pacemaker would start {unit} on {', '.join(nodes)}, where the role `{name}` {verb} it"
+        yield Problem(SECTION, message, "use other nodes, or a unit with another name")
 
 
 def in_section(check: Callable[[Topology, Pacemaker], Iterable[Problem]]) -> Rule:
@@ -183,6 +184,5 @@ CHECKS = (
     check_addresses,
     check_names,
     check_constraints,
-    check_units_are_free,
 )
 RULES = tuple(map(in_section, CHECKS))

@@ -23,7 +23,7 @@ from cluster_cli.services.pacemaker.drbd.rules import rules as drbd_rules
 from cluster_cli.services.pacemaker.drbd.status import STATUS as DRBD_STATUS
 from cluster_cli.services.pacemaker.fence_drills import drills
 from cluster_cli.services.pacemaker.members import members
-from cluster_cli.services.pacemaker.rules import RULES
+from cluster_cli.services.pacemaker.rules import RULES, check_units_are_free
 from cluster_cli.services.pacemaker.status import GROUPS, STATUS
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.fields import SECOND
@@ -166,6 +166,7 @@ PACEMAKER = Service(
     roles=("quorum_device", "fencing", "drbd", "corosync", "pacemaker"),
     on_node=on_node,
     rules=(*RULES, fencing.rules, drbd_rules),
+    role_rules=(check_units_are_free,),
     kernels=lambda topology: (*fencing.kernels(topology), *drbd.kernels(topology)),
     disks=drbd.disks,
     members=lambda topology: (*members(topology), *drbd.members(topology)),

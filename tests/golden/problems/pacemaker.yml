@@ -2,7 +2,6 @@ name: shop
 provider: podman
 network: {subnet: 192.0.2.0/24}
 nodes: {n1: {address: 192.0.2.11}, n2: {}, n3: {}}
-web: {shop: {nodes: [n1]}}
 pacemaker:
   nodes: [n1, n2]
   links: [cluster, storage, cluster]
