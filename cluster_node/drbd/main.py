@@ -1,6 +1,7 @@
 """Observe and repair DRBD on this node. Usage: drbd STEP
 
   status                report the running resources, and the saved copies
+  progress              report what keeps this node from taking over from a running primary; empty if nothing
   room NAME             report how many bytes a saved copy needs, and how many are free
   connect NAME          connect to the other node, which never discards changes
   retire NAME NODE      demote this node, whose name is NODE, and mark its copy as outdated
@@ -20,6 +21,7 @@ def main() -> None:
         __doc__,
         {
             "status": state.status,
+            "progress": state.progress,
             "room": repair.room,
             "connect": repair.connect,
             "retire": repair.retire,

@@ -109,3 +109,26 @@ def status() -> Row:
         row["split_brain"] = has_split_brain(name) and row["connection"] != CONNECTED
         row["promotable"] = [] if cib is None else promotable_nodes(cib, name)
     return {"resources": rows, "saved": sorted(glob(f"{FOLDER}/*.img"))}
+
+
+def progress() -> str:
+    """Return what this node must still do before it can take over from a running primary; "" if nothing."""
+    if not (name := command_output("crm_node", "--name", seconds=SECONDS).strip()):
+        return ""
+    if subprocess.run(["crm_resource", "--wait", "--timeout=5s"], capture_output=True, check=False).returncode:
+        return "Pacemaker is starting or moving resources"
+    cib = read_cib()
+    return "" if cib is None else backlog(running(), cib, name)
+
+
+def backlog(rows: dict[str, Row], cib: ET.Element, node: str) -> str:
+    """Return the state of a copy that is catching up; "" if there is none.
+
+    Waiting would not help a copy that has no disk, that refuses to connect, or whose peer does not run.
+    """
+    for name, row in rows.items():
+        able = promotable_nodes(cib, name)
+        if able and node not in able and row["disk"] != "Diskless" and row["connection"] != "StandAlone":
+            left = f"{-(-row['out_of_sync'] // 10**6)} MB left to copy"
+            return f"DRBD resource {name}: {row['connection']}, {row['disk']}, {left}"
+    return ""

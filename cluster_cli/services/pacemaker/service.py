@@ -74,7 +74,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     device = ["corosync-qdevice"] if pacemaker.quorum_device else []
     yield Role(
         "corosync",
-        corosync.corosync_vars(topology, pacemaker),
+        corosync.corosync_vars(topology, pacemaker) | drbd.corosync_vars(topology, node),
         ("corosync", *(["corosync/device"] if device else [])),
         ("corosync", *device),
         conflicts=("corosync",),

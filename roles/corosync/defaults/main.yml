@@ -15,6 +15,8 @@ corosync_realtime: true
 corosync_config: ''
 # Files whose change restarts Corosync and Pacemaker.
 corosync_restart_files: ["{{ lookup('cluster.core.platform', 'options_folder') }}/sbd"]
+# Command that prints, as a JSON string, what a restarted member still lacks. The next one restarts when that is empty.
+corosync_catch_up: ''
 # Address of the quorum device. Empty if there is none.
 corosync_quorum_device: ''
 # How long members wait for the quorum device, normally and while the membership changes.

@@ -30,6 +30,9 @@ argument_specs:
         type: list
         elements: str
         description: Files whose change restarts Corosync and Pacemaker.
+      corosync_catch_up:
+        type: str
+        description: Command that prints, as a JSON string, what a restarted member still lacks. The next one restarts when that is empty.
       corosync_quorum_device:
         type: str
         description: Address of the quorum device. Empty if there is none.

@@ -47,6 +47,7 @@
     reload: "{{ (__corosync_links.stdout | from_json).reloadable }}"
     healthy: python3 -IB {{ __corosync_program }} rejoined
     carries: python3 -IB {{ __corosync_program }} carries
+    catch_up: "{{ corosync_catch_up or omit }}"
     timeout: 120
     start_last: true
 

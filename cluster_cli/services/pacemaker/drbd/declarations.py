@@ -16,7 +16,7 @@ from cluster_cli.contract.picture import Line, node_line
 from cluster_cli.contract.precheck import NodeOutputs
 from cluster_cli.contract.service import Cluster, Role
 from cluster_cli.services.pacemaker.drbd.resources import resources, users
-from cluster_cli.services.pacemaker.drbd.status import STATUS
+from cluster_cli.services.pacemaker.drbd.status import PROGRAM, STATUS
 from cluster_cli.topology.addresses import traffic_addresses
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
@@ -77,6 +77,12 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         collectors=("drbd",),
         conflicts=("drbd",),  # this unit would start all resources at boot
     )
+
+
+def corosync_vars(topology: Topology, node: str) -> dict[str, str]:
+    """Return the variables with which a restart of Corosync waits for the node's copies."""
+    has_copy = any(node in resource.nodes for resource in resources(topology).values())
+    return {"corosync_catch_up": f"{PROGRAM} progress"} if has_copy else {}
 
 
 def disks(topology: Topology) -> Iterator[DiskUse]:

@@ -43,6 +43,29 @@ def test_a_node_needs_a_score_and_must_not_be_fenced_off(constraint: str, nodes:
     assert state.promotable_nodes(cib, "data") == nodes
 
 
+@pytest.mark.parametrize(
+    ("change", "scores", "node", "text"),
+    [
+        ({}, SCORES, "n3", "DRBD resource data: Connected, Inconsistent, 1 MB left to copy"),
+        (
+            {"connection": "Connecting"},
+            SCORES,
+            "n3",
+            "DRBD resource data: Connecting, Inconsistent, 1 MB left to copy",
+        ),
+        ({"disk": "UpToDate"}, SCORES, "n2", ""),
+        ({"connection": "StandAlone"}, SCORES, "n3", ""),
+        ({"disk": "Diskless"}, SCORES, "n3", ""),
+        ({"connection": "Connecting"}, "", "n3", ""),
+    ],
+)
+def test_a_restart_waits_only_for_a_copy_that_can_catch_up(
+    change: dict, scores: str, node: str, text: str
+) -> None:
+    cib = ET.fromstring(f"<cib><status>{scores}</status></cib>")  # noqa: S314
+    assert state.backlog({"data": state.parse_events(EVENTS)["data"] | change}, cib, node) == text
+
+
 def test_an_error_does_not_show_the_secret(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "drbdadm").write_text("#!/bin/sh\necho 'connect --shared-secret=a1b2' >&2; exit 1")
     (tmp_path / "drbdadm").chmod(0o755)
