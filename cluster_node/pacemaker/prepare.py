@@ -2,11 +2,13 @@
 
 look AGENTS     list the units of these agents that start at boot
 change AGENTS   check that the agents exist, and disable those units
-links MEMBERS   tell whether Corosync can reload a configuration with these members
+links MEMBERS   tell whether Corosync can reload a configuration with these members, and whether it has a quorum
+enter MEMBERS   like `links`, but first stop a Corosync that runs alone with its package's configuration
 """
 
 import json
 import os
+import re
 from functools import partial
 
 from cluster_node.base.commands import command_output, run, systemctl
@@ -38,16 +40,31 @@ def prepare(text: str, *, changing: bool) -> Row:
     return {"disabled": disabled}
 
 
-def compare_links(text: str) -> Row:
+def can_reload(keys: dict[str, str], members: list[Row]) -> bool:
     """Return whether Corosync can reload. It cannot take another ID, or another address for a link in use."""
-    keys = parse_keys(command_output("corosync-cmapctl", "nodelist.", "runtime.votequorum.", seconds=10))
-    running, members = listed_nodes(keys), json.loads(text)
+    running = listed_nodes(keys)
     same = all(
         running.get(str(member["id"]), {}).get(f"ring{link}_addr", address) == address
         for member in members
         for link, address in member["addresses"].items()
     )
-    return {"reloadable": same and keys.get(OWN_ID) in {str(member["id"]) for member in members}}
+    return same and keys.get(OWN_ID) in {str(member["id"]) for member in members}
+
+
+def runs_alone(keys: dict[str, str], members: list[Row]) -> bool:
+    """Return whether Corosync runs as a cluster of one node, which is none of these members."""
+    running = listed_nodes(keys)
+    return len(running) == 1 and not running.keys() & {str(member["id"]) for member in members}
+
+
+def inspect_corosync(text: str, *, changing: bool) -> Row:
+    """Return how Corosync can take a configuration. A cluster of one node is stopped, to start with the others."""
+    keys = parse_keys(command_output("corosync-cmapctl", "nodelist.", "runtime.votequorum.", seconds=10))
+    members = json.loads(text)
+    if (stopped := runs_alone(keys, members)) and changing:
+        run("systemctl", "stop", "corosync")
+    quorum = re.search(r"(?m)^Quorate:\s+Yes", command_output("corosync-quorumtool", "-s", seconds=10))
+    return {"reloadable": can_reload(keys, members), "quorum": bool(quorum), "stopped": stopped}
 
 
 def main() -> None:
@@ -57,6 +74,7 @@ def main() -> None:
         {
             "look": partial(prepare, changing=False),
             "change": partial(prepare, changing=True),
-            "links": compare_links,
+            "links": partial(inspect_corosync, changing=False),
+            "enter": partial(inspect_corosync, changing=True),
         },
     )

@@ -133,6 +133,14 @@ def test_up_starts_a_group_that_was_stopped_by_hand(lab: Stack) -> None:
     assert_served_by(lab, lab.holder(ADDRESS))
 
 
+def test_a_change_reaches_a_member_that_is_left_without_a_quorum(lab: Stack) -> None:
+    for node in ("n1", "n3"):
+        lab.on(node, "systemctl stop corosync")
+    edit(lab, lambda section: section.update(token="4s"))
+    run(lab, "up")
+    assert_served_by(lab, lab.holder(ADDRESS))
+
+
 def test_a_member_is_added_and_the_first_one_is_removed(lab: Stack) -> None:
     run(lab, "node", "add", "n4", "--like", "n3", "--yes")
     run(lab, "switchover", "web", "--to", "n4")

@@ -35,21 +35,25 @@
 - name: Ask whether Corosync can reload its configuration
   cluster.core.run_program:
     source: "{{ lookup('cluster.core.program', 'pacemaker.prepare') }}"
-    arguments: [links, "{{ corosync_members | to_json }}"]
+    arguments: ["{{ 'links' if ansible_check_mode else 'enter' }}", "{{ corosync_members | to_json }}"]
   register: __corosync_links
+  changed_when: (__corosync_links.stdout | default('{}', true) | from_json).stopped | default(false)
 
 # A restart also restarts Pacemaker, which first moves the node's resources away.
+# A member that had no quorum cannot wait for one, because the stopped members start only after it.
 - name: Run Corosync
   cluster.core.service_config:
     service: corosync
     config: [/etc/corosync/corosync.conf, /etc/systemd/system/corosync.service.d]
     restart_config: "{{ corosync_restart_files }}"
-    reload: "{{ (__corosync_links.stdout | from_json).reloadable }}"
-    healthy: python3 -IB {{ __corosync_program }} rejoined
+    reload: "{{ __corosync_state.reloadable }}"
+    healthy: "{{ 'python3 -IB ' ~ __corosync_program ~ ' rejoined' if __corosync_state.quorum else 'corosync-cmapctl -g totem.version' }}"
     carries: python3 -IB {{ __corosync_program }} carries
-    catch_up: "{{ corosync_catch_up or omit }}"
+    catch_up: "{{ corosync_catch_up if corosync_catch_up and __corosync_state.quorum else omit }}"
     timeout: 120
     start_last: true
+  vars:
+    __corosync_state: "{{ __corosync_links.stdout | from_json }}"
 
 - name: Connect to the quorum device
   cluster.core.service_config:
