@@ -18,7 +18,7 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.steps import run_step
 from cluster_node.base.waiting import wait_for
 from cluster_node.pacemaker import cib, merge
-from cluster_node.pacemaker.state import Row, cluster_state, failure_text
+from cluster_node.pacemaker.state import MEMBER_STATES, Row, cluster_state, failure_text
 
 JOIN_SECONDS, TAKEOVER_SECONDS = 90, 60
 NOT_RUNNING = ("stopped", "unpromoted", "blocked")
@@ -37,7 +37,7 @@ def look(text: str) -> Row:
     if rows:
         cib.verify(new)
     actions = [f"forget node {node}" for node in former_members(state, request)]
-    actions += [f"retry {name}" for name in to_retry(state, wanted)]
+    actions += [f"retry {name} on {node}" for name, node in to_retry(state, wanted)]
     actions += cib.simulate(new) if rows else []
     return {"actions": actions, "diff": "\n".join(rows), "additions": list(merge.additions(new))}
 
@@ -60,9 +60,7 @@ def change(text: str) -> Row:
     cib.push(
         live, merge.with_standby(merge.merged(live, wanted), merge.drained_nodes(live) & {*request["standby"]})
     )
-    for name in to_retry(before, wanted):
-        run("crm_resource", "--refresh", "--resource", name)
-    check_result(original, before, cib.settle(), wanted)
+    check_result(original, before, retry(to_retry(before, wanted)), wanted)
     put_on_standby(request["standby"], wanted)
     return result
 
@@ -109,10 +107,23 @@ def broken(state: Row, wanted: ET.Element) -> list[str]:
     ]
 
 
-def to_retry(state: Row, wanted: ET.Element) -> list[str]:
-    """Return the owned resources that a node may not run, because they have failed there."""
+def to_retry(state: Row, wanted: ET.Element) -> list[tuple[str, str]]:
+    """Return each owned resource that a member may not run because it has failed there, with that member."""
     owned = merge.resources(wanted)
-    return sorted({row["resource"] for row in state["failures"] if row["barred"] and row["resource"] in owned})
+    barred = {(row["resource"], row["node"]) for row in state["failures"] if row["barred"]}
+    return sorted(row for row in barred if row[0] in owned and state["nodes"].get(row[1]) in MEMBER_STATES)
+
+
+def retry(barred: list[tuple[str, str]]) -> Row:
+    """Let nodes try resources again. Return the state in which Pacemaker comes to rest.
+
+    A history is deleted only while Pacemaker rests, and --force spares the rest of a group. If a resource is being
+    started at that moment, its node's controller exits, and the node may be fenced.
+    """
+    for name, node in barred:
+        cib.settle()
+        run("crm_resource", "--refresh", "--force", "--resource", name, "--node", node)
+    return cib.settle()
 
 
 def stop_removed(live: ET.Element, wanted: ET.Element) -> None:
@@ -133,12 +144,10 @@ def check_result(original: ET.Element, before: Row, after: Row, wanted: ET.Eleme
     reasons = "; ".join(map(failure_text, after["failures"])) or "no node may run it; see: crm_simulate -Ls"
     message = f"{', '.join(names)} does not run: {reasons}"
     if harmed := [name for name in names if before["resources"].get(name, {}).get("state") == "running"]:
-        live = cib.read()
-        own = merge.child(original, "configuration")
-        cib.push(live, merge.merged(live, merge.owned_part(own)))
-        for name in harmed:
-            run("crm_resource", "--refresh", "--resource", name)
-        states = cib.settle()["resources"]
+        previous = merge.owned_part(merge.child(original, "configuration"))
+        stop_removed(cib.read(), previous)
+        cib.push(live := cib.read(), merge.merged(live, previous))
+        states = retry(to_retry(cib.settle(), previous))["resources"]
         runs = all(states.get(name, {}).get("state") == "running" for name in harmed)
         message += (
             f". The previous configuration is back, {'and it runs again' if runs else 'but does not run either'}"

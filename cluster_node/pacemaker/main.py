@@ -16,7 +16,7 @@ from cluster_node.base.commands import command_output, run, systemctl
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.steps import run_step
 from cluster_node.pacemaker import cib, merge, metrics
-from cluster_node.pacemaker.state import SECONDS, cluster_state, failure_text, full_state
+from cluster_node.pacemaker.state import MEMBER_STATES, SECONDS, cluster_state, failure_text, full_state
 
 
 def own_name() -> str:
@@ -30,7 +30,7 @@ def check_joined() -> None:
         raise RefusedError("Pacemaker does not answer")
     if not state["quorum"]:
         raise RefusedError("this node has no quorum: it reaches too few other members")
-    if (own := state["nodes"].get(own_name())) not in ("online", "standby", "maintenance"):
+    if (own := state["nodes"].get(own_name())) not in MEMBER_STATES:
         raise RefusedError(f"this node is {own or 'not a member'}")
 
 

@@ -12,6 +12,7 @@ SECONDS = 10
 OWN_ID = "runtime.votequorum.this_node_id"
 FENCE_EVENTS = 10  # only the latest are reported
 NODE_STATES = ("unclean", "pending", "shutdown", "maintenance", "standby", "online")  # the first that applies
+MEMBER_STATES = ("online", "standby", "maintenance")
 REFUSING_CODES = ("2", "5")  # of an agent: invalid parameter, not installed
 ACTIVE_ROLES = ("Started", "Promoted", "Unpromoted")
 

@@ -133,6 +133,16 @@ def test_up_starts_a_group_that_was_stopped_by_hand(lab: Stack) -> None:
     assert_served_by(lab, lab.holder(ADDRESS))
 
 
+def test_up_lets_a_node_try_again_after_a_failed_start(lab: Stack) -> None:
+    old = lab.holder(ADDRESS)
+    lab.on(old, "mv /etc/nginx/nginx.conf /root && systemctl kill --signal=KILL nginx")
+    wait_for("another node", lambda: lab.status()["resource_groups"]["web"]["holders"] not in ([], [old]), 180, 2)
+    lab.on(old, "mv /root/nginx.conf /etc/nginx")
+    run(lab, "up")
+    run(lab, "switchover", "web", "--to", old)
+    assert_served_by(lab, old)
+
+
 def test_a_change_reaches_a_member_that_is_left_without_a_quorum(lab: Stack) -> None:
     for node in ("n1", "n3"):
         lab.on(node, "systemctl stop corosync")

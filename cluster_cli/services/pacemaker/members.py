@@ -6,9 +6,10 @@ from functools import partial
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.drills import DrillClient, DrillTarget, web_client
 from cluster_cli.contract.members import Members, is_node_healthy, majority
-from cluster_cli.services.pacemaker.status import MEMBER_STATES, STATUS
+from cluster_cli.services.pacemaker.status import STATUS
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.pacemaker import Pacemaker
+from cluster_node.pacemaker.state import MEMBER_STATES
 
 DRILL_FOLDER = ".cluster-drill"
 REMOVAL_HINT = "a quorum needs three members, or two and a `quorum_device`; add one first"

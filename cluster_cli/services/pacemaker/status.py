@@ -12,11 +12,10 @@ from cluster_cli.services.pacemaker.configuration import configuration
 from cluster_cli.services.pacemaker.corosync import LINK_NUMBERS
 from cluster_cli.services.pacemaker.parts import clone_id
 from cluster_cli.topology.model import Topology
-from cluster_node.pacemaker.state import failure_text, unfenced_nodes
+from cluster_node.pacemaker.state import MEMBER_STATES, failure_text, unfenced_nodes
 
 PROGRAM = "python3 -IB /usr/local/lib/cluster/pacemaker"
 QUERY = f"{PROGRAM} status"
-MEMBER_STATES = ("online", "standby", "maintenance")
 SHOWN_EVENTS = 3
 
 
