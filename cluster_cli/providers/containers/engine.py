@@ -26,8 +26,8 @@ RUNNING_STATES = ("running", "paused")
 DEAD = "dead"
 ATTEMPTS = 5  # how often `inspect` is tried; it fails if another process has just removed an object to inspect
 # If keepalived gets no processor time for 0.3 s, another node takes over its virtual IP. To prevent that, nodes
-# that can hold a virtual IP get eight times the usual share of processor time. So do nodes with their own kernel,
-# which need several times the processor time for the same work.
+# that can hold a virtual IP get eight times the usual share of processor time. So do nodes with their own kernel
+# or containers, which need several times the processor time for the same work.
 HIGH_PRIORITY_FLAG = "--cpu-shares=8192"
 PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # For each network of a container: the network's name in the engine, and the container's address in it.

@@ -42,6 +42,7 @@ class Dialect:
     cgroup_flags: Mapping[str, tuple[str, ...]]  # by cgroup layout
     unified_flags: tuple[str, ...]  # for a node whose systemd supports only cgroup v2, on a hybrid host
     full_listing: bool  # true if `ps` and `network ls` print all properties as JSON, so `inspect` is not needed
+    without_systemd_mode: tuple[str, ...] = ()  # replace the engine's own support for systemd
     import_changes: tuple[str, ...] = ()
     cpu_share_flags: tuple[str, ...] = ()  # give each node its own share of processor time; see host.py
 
@@ -53,6 +54,7 @@ _SHARED_MEMORY_FLAG = "--tmpfs=/dev/shm:mode=1777"
 # systemd 258 and later needs cgroup v2 (see its NEWS file). A hybrid host has both the v1 hierarchies and a v2
 # hierarchy. These flags give the node only the v2 hierarchy.
 _CGROUP_V2_FLAGS = ("--cgroupns=host", "--volume=/sys/fs/cgroup/unified:/sys/fs/cgroup:rw")
+_PLAIN_PODMAN = ("--systemd=false", *_TMPFS_FLAGS, "--env=container=podman")
 
 PODMAN = Dialect(
     name="podman",
@@ -67,8 +69,9 @@ PODMAN = Dialect(
     node_flags=("--systemd=always", "--security-opt=label=disable"),
     cgroup_flags={},
     # Turn off podman's systemd mode, because it mounts the v1 hierarchies. The other flags replace that mode.
-    unified_flags=("--systemd=false", *_TMPFS_FLAGS, "--env=container=podman", *_CGROUP_V2_FLAGS),
+    unified_flags=(*_PLAIN_PODMAN, *_CGROUP_V2_FLAGS),
     full_listing=True,
+    without_systemd_mode=_PLAIN_PODMAN,
     import_changes=("STOPSIGNAL SIGRTMIN+3",),
     cpu_share_flags=("--cgroup-parent=/",),
 )

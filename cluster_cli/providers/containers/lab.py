@@ -12,7 +12,7 @@ from ipaddress import IPv4Address, IPv4Network
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.platforms import PLATFORMS
-from cluster_cli.providers.containers import command, image, network, plan
+from cluster_cli.providers.containers import command, image, nesting, network, plan
 from cluster_cli.providers.containers.archive import tar_archive
 from cluster_cli.providers.containers.command import ProcessResult
 from cluster_cli.providers.containers.controllers import processes as controllers
@@ -155,6 +155,8 @@ class Lab:
             if report.failed_units:
                 notify(node.name, f"started with failed units: {', '.join(report.failed_units)}")
             mismatch = changes.mismatch(self.engine, node, kept) if kept and kept.running else None
+            if kept and node.runs_containers:
+                mismatch = mismatch or nesting.mismatch(node.name, kept)
             return Machine(node.address, report.host_keys, mismatch)
 
         machines = _on_all(nodes, bring_up, notify)
@@ -432,11 +434,13 @@ class Lab:
             *(f"--volume={folder}" for folder in PLATFORMS[node.suite].image.volumes),
             *self.engine.node_flags(
                 unified=PLATFORMS[node.suite].image.needs_cgroup_v2,
-                high_priority=node.holds_virtual_ips or bool(node.guest),
+                high_priority=node.holds_virtual_ips or node.runs_containers or bool(node.guest),
             ),
             *(guests.flags(node.guest, kvm=guests.has_kvm()) if node.guest else ()),
         ]
         init = guests.START_COMMAND if node.guest else ("/sbin/init",)
+        if node.runs_containers:
+            flags, init = nesting.flags(self.engine.dialect, flags), nesting.START_COMMAND
         try:
             hint = "if the address is in use, run `cluster down`, then `cluster up`"
             self.engine.run_node(self._container_name(node.name), networks, [*flags, reference, *init], hint)

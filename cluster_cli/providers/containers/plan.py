@@ -32,6 +32,7 @@ class LabNode:
         has_mariadb: Whether the node's image includes MariaDB.
         holds_virtual_ips: Whether the node can hold virtual IPs.
         guest: The node's hardware, if it has its own kernel.
+        runs_containers: Whether the node shares the host's kernel, and starts containers of its own.
     """
 
     name: str
@@ -41,6 +42,7 @@ class LabNode:
     has_mariadb: bool = False
     holds_virtual_ips: bool = False
     guest: Guest | None = None
+    runs_containers: bool = False
 
     @property
     def addresses(self) -> dict[str, IPv4Address]:

@@ -4,6 +4,7 @@ import shutil
 from collections.abc import Sequence
 from ipaddress import IPv4Network
 
+from cluster_cli.contract.kernels import CONTAINERS
 from cluster_cli.contract.service import Cluster
 from cluster_cli.providers.containers import image
 from cluster_cli.providers.containers.engine import Engine
@@ -36,7 +37,7 @@ def open_lab(workspace: Workspace) -> Lab:
 def lab_nodes(topology: Topology) -> list[LabNode]:
     """Return the nodes of a lab with their addresses on each network."""
     separate = {purpose: separate_addresses(topology, purpose) for purpose, _ in networks(topology)}
-    mariadb_suites = suites_with_mariadb(topology)
+    mariadb_suites, cluster = suites_with_mariadb(topology), Cluster(topology, SERVICES)
     virtual_ip_nodes = {
         node for balancer in topology.load_balancers.values() if balancer.virtual_ips for node in balancer.nodes
     } | {*(topology.pacemaker.nodes if topology.pacemaker else ())}
@@ -48,7 +49,8 @@ def lab_nodes(topology: Topology) -> list[LabNode]:
             topology.release_of(name),
             topology.release_of(name) in mariadb_suites,
             name in virtual_ip_nodes,
-            guest_of(Cluster(topology, SERVICES), name),
+            guest := guest_of(cluster, name),
+            not guest and any(CONTAINERS in need.features for need in cluster.kernel_needs(name)),
         )
         for name, address in cluster_addresses(topology).items()
     ]
