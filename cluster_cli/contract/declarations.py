@@ -32,6 +32,8 @@ class Listener:
             tells the program that the connection is closed.
         last_port: The last port of a range; None for a single port. The program may use any ports of its range,
             or none of them.
+        forwarded: Whether the node forwards TCP, UDP and SCTP for these ports to containers, past its usual
+            filter. The firewall then drops what no other listener opens.
     """
 
     path: FieldPath
@@ -46,6 +48,7 @@ class Listener:
     destination: IPAddress | None = None
     needs_resets: bool = False
     last_port: int | None = None
+    forwarded: bool = False
 
     @property
     def ports(self) -> range:

@@ -127,6 +127,8 @@ class Service:
         masked_units: The units of the service's packages that any role may mask. `cluster down` unmasks them.
         waits_for_peers: The systemd services, without suffix, whose start at boot waits for other nodes.
         stop_if_removed: The systemd units to stop on a node that no longer has the service.
+        renews_certificates: Whether the service's roles keep certificates of their own. They name them in the
+            variable `cluster_own_certificates`, and renew those in `certificates_to_renew`.
         may_fail: Whether a run continues after this service's stage failed.
         starts_jointly: Whether the nodes decide jointly which of them starts first. If so, the stage can fail when
             it is limited to a single node. Error messages therefore advise repeating the stage on all nodes.
@@ -171,6 +173,7 @@ class Service:
     masked_units: tuple[str, ...] = ()
     waits_for_peers: tuple[str, ...] = ()
     stop_if_removed: tuple[str, ...] = ()
+    renews_certificates: bool = False
     may_fail: bool = False
     starts_jointly: bool = False
     applies_together: bool = False
@@ -259,6 +262,7 @@ def listeners(topology: Topology, services: Services) -> tuple[Listener, ...]:
     """Return all ports: first those of the cluster's services, then those of applications."""
     managed = managed_listeners(topology, services)
     ports = {(listener.node, listener.port) for listener in managed if listener.protocol == "tcp"}
+    ports -= {(listener.node, listener.port) for listener in managed if listener.forwarded}
     return (*managed, *application_listeners(topology, ports))
 
 

@@ -26,11 +26,14 @@ def firewall_vars(cluster: Cluster, name: str) -> dict[str, Any]:
     may_open = existing == "open" or not (existing or topology.traits.disposable)  # in ufw or firewalld
     resets = reset_rules(cluster, name) if enabled else []
     stateless = untracked(topology, name) if enabled else []
+    listeners = cluster.listeners_by_node().get(name, ()) if enabled else ()
+    guarded = [[listener.port, listener.ports[-1]] for listener in listeners if listener.forwarded]
     return {
         "firewall_enabled": enabled,
         "firewall_rules": rules(cluster, name) if enabled or may_open else [],
         **({"firewall_resets": resets} if resets else {}),
         **({"firewall_untracked": stateless} if stateless else {}),
+        **({"firewall_forwarded": guarded} if guarded else {}),
         **({"firewall_existing": existing} if existing else {}),
         **({"firewall_trust_docker": True} if topology.firewall.trust_docker else {}),
         "firewall_rollback": -(-topology.firewall.rollback // SECOND),

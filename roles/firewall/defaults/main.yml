@@ -11,6 +11,9 @@ firewall_resets: []
 # Virtual services of LVS, whose packets bypass connection tracking: {protocol, address, port}.
 firewall_untracked: []
 
+# Ranges of ports, each as [first, last], that the node forwards to containers. They are closed unless a rule opens them.
+firewall_forwarded: []
+
 # What to do with an active ufw or firewalld: `open` the same ports in it, `replace` it, or `ignore` it. Empty means `open`,
 # unless firewall_enabled is false and that firewall has no rules of the cluster.
 firewall_existing: ""

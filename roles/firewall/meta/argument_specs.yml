@@ -61,6 +61,10 @@ argument_specs:
             type: int
             required: true
             description: TCP port of the server.
+      firewall_forwarded:
+        type: list
+        elements: list
+        description: Ranges of ports that the node forwards to containers, such as NodePorts. Only the rules open them.
       firewall_untracked:
         type: list
         elements: dict
