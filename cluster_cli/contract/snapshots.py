@@ -20,9 +20,14 @@ class Snapshots(FileSet):
         needs_majority: Whether the service works only if most of its nodes have data. If so, `paths` must be one
             directory, and all nodes must run all `units`.
         unit_seconds: The time limit to stop or start a unit. A server saves or loads its data then.
+        after_stop: A shell command that runs on all nodes after the units have stopped.
+        after_start: The same after they have started. It returns when the service works.
         version_query: A shell command that prints the version of a node's software. If the nodes print different
             versions, the step `put` gets the environment variable CLUSTER_MIXED_VERSIONS.
+        restore_warning: What a restore means for the service, for the question before it.
         restore_note: What the user must do after a restore.
+        finished_by: For the rebuild of a lost cluster: the stage that only prepares the nodes while the variable
+            `cluster_restore_follows` is set, and runs again after the restore.
         program: A module of `cluster_node` that implements the steps below.
 
     The program implements these steps:
@@ -46,8 +51,12 @@ class Snapshots(FileSet):
     unused_units: tuple[str, ...] = ()
     needs_majority: bool = False
     unit_seconds: int = 900
+    after_stop: str = ""
+    after_start: str = ""
     version_query: str = ""
+    restore_warning: str = ""
     restore_note: str = ""
+    finished_by: str = ""
 
 
 def with_snapshots(topology: Topology, declared: Iterable[Snapshots]) -> Topology:

@@ -39,8 +39,12 @@ def count_keys() -> int:
 
 
 def write_snapshot(folder: str) -> None:
+    """Write a snapshot of this member to a directory."""
+    save_snapshot(local_client(), folder)
+
+
+def save_snapshot(member: Client, folder: str) -> None:
     """Write a snapshot to a directory, along with a digest of all keys taken just before the snapshot."""
-    member = local_client()
     revision = contents.current_revision(member)
     entries, digest = contents.compute_digest(member, revision)
     with open(f"{folder}/{SNAPSHOT_FILE}", "wb") as file:

@@ -28,7 +28,8 @@ def file_lines(_workspace: Workspace, _request: RestoreRequest, restored: Restor
         return (f"{', '.join(details['copies'].values())}: {verb} to {details['into']}",)
     if "copies" in details:
         note = f"\nnext: {details['note']}" if "note" in details else ""
-        return (f"{', '.join(details['copies'].values())}: {verb} on {', '.join(details['nodes'])}{note}",)
+        ids = dict.fromkeys(details["copies"].values())  # all nodes of a service get the same snapshot
+        return (f"{', '.join(ids)}: {verb} on {', '.join(details['nodes'])}{note}",)
     return (f"done on {', '.join(details['nodes'])}",)
 
 

@@ -194,6 +194,8 @@ def restore_in_place(
         f"{paths} on {', '.join(result['nodes'])} will be replaced from the backup; "
         "the existing files will be moved aside"
     )
+    if isinstance(files, Snapshots) and files.restore_warning:
+        warning = f"{files.restore_warning}; {warning}"
     confirm_name(name, warning, request.yes)
     arguments = {"database": name, "to": "cluster", "backup": request.backup, "node": source.name}
     selection = f"{name} absent" if absent and not isinstance(files, Snapshots) else name

@@ -20,13 +20,20 @@ def service_stopped(hosts: Sequence[Host], files: FileSet) -> Iterator[None]:
     Each systemd unit is stopped on all nodes before the next unit is stopped. For a plain file set, nothing is
     stopped. Raises ClusterError if a unit does not stop or start.
     """
-    units, seconds = (files.units, files.unit_seconds) if isinstance(files, Snapshots) else ((), 0)
+    if not isinstance(files, Snapshots):
+        yield
+        return
+    units, seconds = files.units, files.unit_seconds
     try:
         for unit in units:
             raise_first(control_unit(hosts, "stop", unit, seconds))
+        if files.after_stop:
+            raise_first(run_on_all(hosts, files.after_stop, f"{files.name} failed to stop", units[0], seconds))
         yield
     finally:
         raise_first([error for unit in reversed(units) for error in control_unit(hosts, "start", unit, seconds)])
+    if files.after_start:
+        raise_first(run_on_all(hosts, files.after_start, f"{files.name} failed to start", units[0], seconds))
 
 
 def raise_first(errors: Sequence[ClusterError]) -> None:
@@ -37,11 +44,15 @@ def raise_first(errors: Sequence[ClusterError]) -> None:
 
 def control_unit(hosts: Sequence[Host], verb: str, unit: str, seconds: float) -> list[ClusterError]:
     """Stop or start a unit on all nodes at the same time, and return the errors."""
-    command = COMMAND.format(verb, unit)
+    return run_on_all(hosts, COMMAND.format(verb, unit), f"{unit} failed to {verb}", unit, seconds)
+
+
+def run_on_all(hosts: Sequence[Host], command: str, failure: str, unit: str, seconds: float) -> list[ClusterError]:
+    """Run a command on all nodes at the same time, and return the errors. They refer to the log of `unit`."""
     replies = ssh.on_all(hosts, lambda host: ssh.run(host, command, timeout=seconds))
     return [
         ClusterError(
-            f"{unit} failed to {verb}",
+            failure,
             where=node,
             why=reply.err.strip() or f"exit code {reply.rc}",
             hint=f"read its log: cluster logs -n {node} -s {unit}; then run the same command again",
