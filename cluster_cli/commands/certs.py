@@ -49,13 +49,13 @@ def list_certs(context: click.Context, cluster: Path, output: str) -> None:
     from cluster_cli.nodes.collect import collect_all
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.security.certificates.cluster_certificates import certificates_document
-    from cluster_cli.services.certificates.status import QUERY
+    from cluster_cli.services.certificates.status import certificate_names, query
 
     workspace = Workspace.open(cluster)
-    hosts = workspace.inventory.group("certificates")
+    hosts = filter(certificate_names, workspace.inventory.hosts)
     chains = {
         name: outcome["chains"].stdout if outcome["chains"].rc == 0 else None
-        for name, outcome in collect_all((host, {"chains": QUERY}) for host in hosts).items()
+        for name, outcome in collect_all((host, {"chains": query(host)}) for host in hosts).items()
     }
     certificates = certificates_document(workspace, workspace.inventory, chains)
     if output == "json":

@@ -71,7 +71,7 @@ nodes:
       bond0: {bond: [eno1, eno2], network: cluster}
       bond0.20: {vlan: 20, link: bond0, network: storage}
     routes: [{to: 172.16.0.0/12, via: 10.0.0.1}]""",
-    "system": "system: {timezone: Europe/Athens, packages: [tcpdump], sysctl: {net.core.somaxconn: 4096}}",
+    "system": "system: {release: trixie, timezone: UTC, packages: [tcpdump], sysctl: {net.core.somaxconn: 4096}}",
     "time": "time: {servers: [lb1, lb2], upstream: [ntp.example.com]}",
     "load_balancers": """\
 load_balancers:
@@ -97,6 +97,14 @@ pacemaker:
   fencing: {sbd: {watchdog: /dev/watchdog}}
   groups:
     print: {address: 10.0.0.110, service: cups, ports: [631]}""",
+    "kubernetes": """\
+kubernetes:
+  version: 1.33.4
+  control_plane: [lb1, lb2, web1]
+  workers: {web2: {labels: {disk: ssd}}}
+  through: edge
+  ingress: {port: 8080, tls_port: 4443}
+  sources: {programs: https://downloads.example.com/kubernetes}""",
     "applications": """\
 applications:
   shop: {nodes: [web1, web2], user: www-data, databases: {main: shop}, secrets: [session_key]}""",

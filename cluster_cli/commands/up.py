@@ -66,7 +66,8 @@ if TYPE_CHECKING:
     multiple=True,
     metavar="DATABASE",
     help="Allow DATABASE to start without any data. Use this option after you have replaced all of the database's "
-    "machines with new ones. The data on the old machines is not copied.",
+    "machines with new ones. The data on the old machines is not copied. `kubernetes` allows the same for its "
+    "control plane.",
 )
 @click.option(
     "--erase-disk",

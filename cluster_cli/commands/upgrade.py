@@ -24,6 +24,7 @@ from cluster_cli.commands.options import (
     type=LazyChoice(release_names),
     help="Upgrade to this Debian release, for example `trixie` (Debian 13).",
 )
+@click.option("--kubernetes", metavar="VERSION", help="Upgrade Kubernetes to this version, for example 1.34.3.")
 @node_option
 @click.option("--dry-run", "dry", is_flag=True, help="Only show the plan.")
 @cluster_option
@@ -54,12 +55,17 @@ def command(context: click.Context, /, output: str, **options: Any) -> None:
     --release re-creates each node's container, and the new node copies its
     data from the other nodes.
 
+    With --kubernetes, the version is written into the topology, and kubeadm
+    upgrades the control plane and then the workers. Each node is drained
+    first. No minor version can be skipped, and there is no way back.
+
     \b
     cluster upgrade --dry-run              show the plan for security updates
     cluster upgrade                        install them
     cluster upgrade nginx openssl          only these packages
     cluster upgrade --all -n web1          all updates, on one node
     cluster upgrade --release trixie       from Debian 12 to Debian 13
+    cluster upgrade --kubernetes 1.34.3    from Kubernetes 1.33 to 1.34
     """
     from cluster_cli.commands.show.node_changes import show_json, show_next_command
     from cluster_cli.operations.rolling.upgrade import Upgrade, upgrade
@@ -67,6 +73,8 @@ def command(context: click.Context, /, output: str, **options: Any) -> None:
     request = Upgrade(**options, debug=context.obj.debug)
     if sum(map(bool, (request.packages, request.everything, request.release))) > 1:
         raise click.UsageError("use only one of PACKAGE, --all and --release", context)
+    if request.kubernetes and (request.packages or request.everything or request.release or request.nodes):
+        raise click.UsageError("--kubernetes upgrades nothing else, and all nodes in their order", context)
     result = upgrade(request)
     if output == "json":
         plan = asdict(result.plan)

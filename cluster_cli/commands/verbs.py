@@ -18,7 +18,7 @@ GROUPS = {
     "Work on nodes": ("node", "ssh", "exec", "trust"),
     "Databases": ("db", "switchover", "failover", "rejoin", "recover", "site"),
     "Backups": ("backup", "backups", "restore"),
-    "Passwords, certificates and operators": ("secrets", "settings", "certs", "access"),
+    "Passwords, certificates and operators": ("secrets", "settings", "certs", "kubeconfig", "access"),
     "This program": ("help", "version", "doctor", "schema"),
 }
 VERBS = tuple(verb for verbs in GROUPS.values() for verb in verbs)

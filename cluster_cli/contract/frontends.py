@@ -24,6 +24,8 @@ class ServiceFrontend(Frontend):
         port_field: The field of the topology that sets the port.
         servers: The settings of the backend.
         tls_only: Whether clients must log in over TLS. Drills and benchmarks send no plain requests there.
+        box: The group in the picture that the servers belong to. Default: the entry with the field `through`.
+        clients: The nodes that can connect even if `firewall.clients` does not list them.
     """
 
     mode: Literal["http", "tcp"] = "tcp"
@@ -32,6 +34,8 @@ class ServiceFrontend(Frontend):
     port_field: FieldPath
     servers: Backend
     tls_only: bool = True
+    box: FieldPath = ()
+    clients: tuple[str, ...] = ()
 
 
 def with_service_frontends(topology: Topology, declared: Iterable[ServiceFrontend]) -> Topology:

@@ -73,6 +73,7 @@ class Members:
         removal_hint: The hint to show if removing a node would make the topology invalid. "{node}" in the hint
             is replaced by the node's name. By default, the hint is to add another node.
         leaves_first: Whether a node that is a container (a lab node) must leave the service before it is deleted.
+            With `drained_by`, any node is drained before it leaves.
         leave_in_turn: If nodes must leave the service one at a time, the service's path in the topology.
             Otherwise empty.
     """

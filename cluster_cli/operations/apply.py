@@ -1,7 +1,7 @@
 """Apply a topology for `cluster up` and `cluster node`. Ask before replacing services or deleting nodes."""
 
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from cluster_cli.base.caller import Question, ask_consent, current_caller, tell
@@ -21,6 +21,7 @@ from cluster_cli.runs.history.rundir import RunDir
 from cluster_cli.runs.outcome import Outcome, report_outcome
 from cluster_cli.runs.run import record_run
 from cluster_cli.services.backup.own_files import extra_copy_nodes
+from cluster_cli.services.kubernetes.members import NAME as KUBERNETES
 
 
 @dataclass(frozen=True)
@@ -36,9 +37,10 @@ class Request:
             the topology, and stopped nodes that cannot start again.
         may_delete_disposable: The same, but only if the nodes are disposable.
         replace_services: Whether services that are in use may be replaced without asking.
-        start_empty: The databases that may start without data on new machines.
+        start_empty: The databases, or `kubernetes`, that may start without data on new machines.
         erase_disks: The disks that may be erased, each as NODE:DEVICE.
         is_rolling: Whether the run is a step of a change of one node at a time.
+        variables: Further variables of all roles, for this run.
     """
 
     nodes: Sequence[str] = ()
@@ -52,6 +54,7 @@ class Request:
     start_empty: Sequence[str] = ()
     erase_disks: Sequence[str] = ()
     is_rolling: bool = False
+    variables: Mapping[str, object] = field(default_factory=dict)
     full: bool = False
     detail: Detail = None
     debug: bool = False
@@ -63,7 +66,10 @@ def bring_up(cluster: Path, request: Request) -> RunSummary:
     for name in request.nodes:
         workspace.host(name)
     disks.refuse_unknown_names(workspace.topology, request.erase_disks)
-    data_machines.forget_databases(workspace, request.start_empty)
+    services = {KUBERNETES} if workspace.topology.kubernetes else set()
+    data_machines.forget_databases(workspace, [name for name in request.start_empty if name not in services])
+    if services.intersection(request.start_empty):
+        request = replace(request, variables={"cluster_start_empty": list(request.start_empty)})
     if request.may_delete_disposable and workspace.topology.traits.disposable:
         request = replace(request, may_delete=True)
     folder, outcome = apply(workspace, replace(request, to_remove=nodes_to_remove(workspace, request)))
@@ -153,6 +159,7 @@ def run_up(workspace: Workspace, request: Request, consent: Consent) -> tuple[Ru
             full=request.full,
             may_delete=request.may_delete,
             is_rolling=request.is_rolling,
+            variables=request.variables,
         )
         run.code = outcome.code
         if verify and outcome.code == 0 and not (request.only or request.nodes):

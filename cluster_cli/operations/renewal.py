@@ -15,7 +15,12 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Outcome, report_outcome
 from cluster_cli.runs.run import Run, record_run
 from cluster_cli.runs.runner import converge
+from cluster_cli.services import SERVICES
+from cluster_cli.services.certificates.status import certificate_names, service_certificates
 from cluster_cli.topology.problems import did_you_mean
+
+RENEWING = tuple(service for service in SERVICES if service.renews_certificates)
+RENEWING_ROLES = tuple(role for service in RENEWING for role in service.roles)
 
 
 @dataclass(frozen=True)
@@ -42,7 +47,8 @@ def renew_certificates(cluster: Path, request: Renewal) -> RunSummary:
 
 def certificate_stages(workspace: Workspace) -> tuple[Stage, ...]:
     """Return the stages that use certificates."""
-    return stages_for(set(workspace.render().groups()), CERTIFICATE_STAGES)
+    own = (service.name for service in RENEWING)
+    return stages_for(set(workspace.render().groups()), (*CERTIFICATE_STAGES, *own))
 
 
 def renew(run: Run, *, nodes: Sequence[str] = (), names: Sequence[str] = (), force: bool = False) -> Outcome:
@@ -66,7 +72,7 @@ def renew(run: Run, *, nodes: Sequence[str] = (), names: Sequence[str] = (), for
         redact=run.redact,
     )
     if not outcome.converged.stopped:
-        outcome.verified = verify_run(run, reachable, ("certificates",))
+        outcome.verified = verify_run(run, reachable, ("certificates", *RENEWING_ROLES))
     return outcome
 
 
@@ -86,17 +92,16 @@ def mark_host_for_renewal(host: Host, names: Sequence[str]) -> Host:
     certificates = [
         {**row, "renew": not names or row["name"] in names} for row in host.vars.get("certificates_wanted", ())
     ]
-    return replace(host, vars={**host.vars, "certificates_wanted": certificates}) if certificates else host
+    marks: dict[str, object] = {"certificates_wanted": certificates} if certificates else {}
+    if service_certificates(host):
+        marks["certificates_to_renew"] = list(names or certificate_names(host))
+    return replace(host, vars={**host.vars, **marks})
 
 
 def refuse_unknown_certificates(inventory: Inventory, nodes: Sequence[str], names: Sequence[str]) -> None:
     """Raise ClusterError (exit 2) if these nodes have no certificates, or none with one of these names."""
-    existing = {
-        row["name"]
-        for host in inventory.group("certificates")
-        if not nodes or host.name in nodes
-        for row in host.vars["certificates_wanted"]
-    }
+    hosts = (host for host in inventory.hosts if not nodes or host.name in nodes)
+    existing = {name for host in hosts for name in certificate_names(host)}
     if not existing:
         message = f"{' and '.join(nodes)} has no certificates" if nodes else "no node has certificates"
         raise ClusterError(message, hint="add `tls: {}` to a frontend, then run `cluster up`", code=Exit.USAGE)

@@ -3,7 +3,7 @@
 This module prints nothing. It returns the outcome to the caller.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Listener, Step, fan_out
@@ -75,6 +75,7 @@ def up(
     full: bool = False,
     may_delete: bool = False,
     is_rolling: bool = False,
+    variables: Mapping[str, object] | None = None,
 ) -> Outcome:
     """Apply the topology and verify it.
 
@@ -95,6 +96,7 @@ def up(
         may_delete: Whether to re-create a stopped lab node if it cannot be started again. Re-creating a node
             deletes its data.
         is_rolling: Whether the run is a step of a change of one node at a time.
+        variables: Further variables of all roles, for this run.
     """
     workspace = run.workspace
     make_secrets(run)
@@ -133,7 +135,7 @@ def up(
     is_rebuild = prepare_rebuild is not None
     if prepare_rebuild:
         prepare_rebuild(run, reachable)
-    inventory = workspace.render()
+    inventory = workspace.render().with_vars(variables) if variables else workspace.render()
     work = plan_work(run, inventory, inspection.states, full=full or is_rebuild or bool(inspection.new_disks))
     parallel = inspection.all_unused and has_core_per_node(workspace.topology)
     outcome.converged = apply(run, work, stages, reachable, parallel=parallel, debug=debug)

@@ -12,7 +12,9 @@ MYSQL = ("mysql-client", "mysql-server", PYMYSQL)
 RSYSLOG = ("logrotate", "rsyslog", "rsyslog-relp")
 AUTHORITIES, NFTABLES, NGINX, RESTIC = "ca-certificates", "nftables", "nginx-light", "restic"
 E2FSPROGS, OPENSSL, SBD = "e2fsprogs", "openssl", "sbd"
-KEEPALIVED, KMOD = "keepalived", "kmod"
+IPTABLES, KEEPALIVED, KMOD = "iptables", "keepalived", "kmod"
+BUSYBOX, CRYPTOGRAPHY = "busybox-static", "python3-cryptography"
+ETCD_CLIENT, ETCD_SERVER = "etcd-client", "etcd-server"
 CONTROLLER_PACKAGE = "openipmi"  # has ipmi_sim, which the control machine runs for a lab
 SUDO, UPDATES = "sudo", "unattended-upgrades"
 
@@ -28,15 +30,15 @@ PACKAGES = {
     "base/locales": ("locales",),
     "base/time_zones": (TIME_ZONES,),
     "blackbox_exporter": ("prometheus-blackbox-exporter",),
-    "certificates": ("python3-cryptography",),
+    "certificates": (CRYPTOGRAPHY,),
     "corosync": ("corosync",),
     "corosync/device": ("corosync-qdevice", OPENSSL),
-    "distance": ("iptables",),
+    "distance": (IPTABLES,),
     "doorbell": (PYMYSQL,),
     "drbd": ("drbd-utils", KMOD),
     "drbd/ext4": (E2FSPROGS,),
     "drbd/xfs": ("xfsprogs",),
-    "etcd": ("etcd-client", "etcd-server"),
+    "etcd": (ETCD_CLIENT, ETCD_SERVER),
     "fencing/agent": ("fence-agents-{}",),  # for each agent, with "-" in place of "_"
     "fencing/sbd": ("fence-agents-sbd", SBD),
     "firewall": (NFTABLES,),
@@ -49,6 +51,9 @@ PACKAGES = {
     "hardening": ("libpam-passwdqc", UPDATES),  # passwdqc rejects weak passwords
     "hardening/apparmor": ("apparmor",),
     "keepalived": (KEEPALIVED,),
+    "kubernetes": ("containerd", "containernetworking-plugins", CRYPTOGRAPHY, IPTABLES, KMOD, NFTABLES),
+    "kubernetes/control_plane": (ETCD_CLIENT,),
+    "kubernetes/lab_images": (BUSYBOX, "catatonit", ETCD_SERVER, IPTABLES, NFTABLES),
     "logs": RSYSLOG,
     "lvs": ("ipvsadm", KEEPALIVED, KMOD),
     "memcached": ("memcached",),
@@ -127,7 +132,7 @@ IMAGE = LabImage(
     )
 )
 GUEST_PACKAGES = (
-    *("linux-image-amd64", "busybox-static", E2FSPROGS, KMOD, "qemu-guest-agent", "qemu-system-x86", "udev"),
+    *("linux-image-amd64", BUSYBOX, E2FSPROGS, KMOD, "qemu-guest-agent", "qemu-system-x86", "udev"),
     "user-mode-linux",
 )
 
@@ -185,7 +190,7 @@ DEBIAN_12 = replace(
     title="Debian 12",
     version_id="12",
     packages={
-        **PACKAGES,
+        **{name: packages for name, packages in PACKAGES.items() if not name.startswith("kubernetes")},
         "fencing/agent": ("fence-agents",),
         "fencing/agent:ipmilan": ("fence-agents", "ipmitool"),
         "fencing/sbd": ("fence-agents", SBD),

@@ -1,5 +1,7 @@
 """Load a provider's code. It is imported only when it is used, because its libraries may be slow or missing."""
 
+from collections.abc import Callable
+from pathlib import Path
 from pkgutil import resolve_name
 
 from cluster_cli.providers.interface import Check, Provider
@@ -23,3 +25,10 @@ def provider_checks(topology: Topology | None, name: str | None) -> list[Check]:
     """Check this machine for the provider `name`, otherwise for the topology's provider, otherwise for labs."""
     name = name or (topology.provider if topology else None)
     return provider_class(PROVIDERS[name] if name else CONTAINERS).checks(name)
+
+
+def lab_software(version: str, notify: Callable[[str], None]) -> Path:
+    """Return the directory with a lab's programs and images of Kubernetes. It is built if it is missing."""
+    from cluster_cli.providers.containers.kubernetes.software import ensure_software
+
+    return ensure_software(version, notify)

@@ -4,9 +4,8 @@ from collections.abc import Iterator
 
 from cluster_cli.contract.service import Cluster, Role
 from cluster_cli.platforms import DEFAULT_PLATFORM, PLATFORMS, Platform
-from cluster_cli.topology.model import Topology
-from cluster_cli.topology.platforms import declared_platform, has_repository
-from cluster_cli.topology.problems import FieldPath, Problem
+from cluster_cli.topology.platforms import declared_platform, has_repository, release_field
+from cluster_cli.topology.problems import Problem
 
 MAX_NAMED = 5  # nodes in one message
 
@@ -52,10 +51,3 @@ def explain(platform: Platform, packages: str) -> tuple[str, str]:
     other = [row for row in PLATFORMS.values() if row.is_tested and row.has(packages)][-1]
     hint = f"use nodes with {other.title} for it, and set `release: {other.release}` for them"
     return f"`cluster` does not support it on {platform.title}", hint
-
-
-def release_field(topology: Topology, node: str) -> FieldPath:
-    """Return the field that names the system of a node."""
-    if topology.nodes[node].release:
-        return ("nodes", node, "release")
-    return ("lab" if topology.traits.builds_images else "system", "release")

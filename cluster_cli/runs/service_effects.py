@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 SERVICE_MODULE, STOP_MODULE = "cluster.core.service_config", "cluster.core.ended_units"
-PACKAGES_MODULE = "cluster.core.packages"
+PACKAGES_MODULE, KUBERNETES_MODULE = "cluster.core.packages", "cluster.core.kubernetes"
 Raw = Mapping[str, Any]
 
 
@@ -22,7 +22,7 @@ def describe_effect(module: str, result: Raw) -> str:
         return f"{'restart' if result.get('restart_omitted') else result.get('action')} {args['service']}"
     if module == STOP_MODULE:
         return f"stop {', '.join(args.get('names', ()))}"
-    if args.get("output_as_report"):
+    if args.get("output_as_report") or module == KUBERNETES_MODULE:
         return "; ".join(result.get("actions", ()))
     return ""
 

@@ -15,6 +15,7 @@ from cluster_cli.services.distance import DISTANCE
 from cluster_cli.services.firewall.service import FIREWALL
 from cluster_cli.services.hardening.service import HARDENING
 from cluster_cli.services.keepalived import KEEPALIVED
+from cluster_cli.services.kubernetes.service import KUBERNETES
 from cluster_cli.services.load_balancer.service import LOAD_BALANCER
 from cluster_cli.services.logs.service import LOGS
 from cluster_cli.services.lvs_server import LVS_SERVER
@@ -54,6 +55,7 @@ SERVICES: tuple[Service, ...] = (
     WEB,
     LOAD_BALANCER,
     KEEPALIVED,
+    KUBERNETES,
     LOGS,
     MONITORING,
     GRAFANA,

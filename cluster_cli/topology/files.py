@@ -42,6 +42,9 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
     yield from repository_key_problems(topology, path)
     yield from error_page_problems(topology, path)
     yield from rule_file_problems(topology, path)
+    for field_path, name in kubernetes_files(topology):
+        if not any(exists(resolve_path(path, name), folder=is_folder) for is_folder in (False, True)):
+            yield Problem(field_path, f"there is no {name}", "specify an existing file or directory")
     for field_path, name in certificate_files(topology):
         if not exists(resolve_path(path, name), folder=False):
             yield Problem(field_path, f"there is no file {name}", "specify an existing file")
@@ -49,6 +52,19 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
             yield Problem(
                 field_path, f"{name} is not a certificate", f"it must contain the line {PEM_HEADER.decode()}"
             )
+
+
+def kubernetes_files(topology: Topology, *, with_sources: bool = True) -> Iterator[tuple[FieldPath, str]]:
+    """Yield the field path and the name of each local file or directory of the section `kubernetes`."""
+    if not (kubernetes := topology.kubernetes):
+        return
+    yield from ((("kubernetes", "manifests", index), name) for index, name in enumerate(kubernetes.manifests))
+    for release, chart in kubernetes.charts.items():
+        names = {"chart": chart.chart if chart.is_local else None, "values": chart.values}
+        yield from ((("kubernetes", "charts", release, field), name) for field, name in names.items() if name)
+    for field in ("programs", "helm", "archives") if with_sources else ():
+        if (name := getattr(kubernetes.sources, field)) and not name.startswith(("http://", "https://")):
+            yield ("kubernetes", "sources", field), name
 
 
 def site_hook_problems(topology: Topology, path: Path) -> Iterator[Problem]:

@@ -38,6 +38,7 @@ from cluster_cli.topology.fields import (
     Timezone,
     UserName,
 )
+from cluster_cli.topology.kubernetes import Kubernetes
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.logs import Logs
 from cluster_cli.topology.machines import Libvirt, MachineSettings, Opentofu, Vsphere
@@ -270,6 +271,7 @@ class Topology(Model):
     pacemaker: Pacemaker | None = Field(
         default=None, description="Failover of any service with Pacemaker and Corosync, with fencing."
     )
+    kubernetes: Kubernetes | None = Field(default=None, description="A Kubernetes cluster, set up by kubeadm.")
     applications: dict[Name, Application] = Field(
         default={}, description="Your own applications that get connection settings from the cluster, by name."
     )

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from cluster_cli.platforms import DEFAULT_PLATFORM, PLATFORMS, Platform
 from cluster_cli.platforms.record import Names
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.problems import FieldPath
 
 
 def declared_platform(topology: Topology, node: str) -> Platform | None:
@@ -31,3 +32,10 @@ def has_repository(topology: Topology, node: str) -> bool:
 def names_of(topology: Topology, nodes: Sequence[str]) -> Names:
     """Return the units, accounts and paths on the first of these nodes. Unknown nodes are skipped."""
     return next((platform_of(topology, node) for node in nodes if node in topology.nodes), DEFAULT_PLATFORM).names
+
+
+def release_field(topology: Topology, node: str) -> FieldPath:
+    """Return the field that names the system of a node."""
+    if topology.nodes[node].release:
+        return ("nodes", node, "release")
+    return ("lab" if topology.traits.builds_images else "system", "release")

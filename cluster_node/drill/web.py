@@ -31,6 +31,7 @@ class WebClients:
     Each client is described by the keys `name`, `scheme` (http, https, tcp or tls), `address`, `port`, `host`
     (the host name to request) and `root_certificate` (an additional certificate to trust). Optional keys:
         every: The seconds between two requests.
+        failing_from: The lowest HTTP status that counts as a failure.
         patience: The seconds after which a request counts as failed.
         waits: Whether the client waits for each result before it sends the next request or stops.
 
@@ -108,7 +109,7 @@ async def send_request(client: Client, tls: "ssl.SSLContext | None") -> Response
         status = (await reader.readline()).split()
         if len(status) < 2 or not status[1].isdigit():
             raise EOFError("the connection was closed without an answer")
-        if int(status[1]) >= 500:  # a lower status means that the application responded
+        if int(status[1]) >= client.get("failing_from", 500):  # with a lower status, the application responded
             raise ValueError(f"status {int(status[1])}")
         remainder = io.BytesIO(await reader.read())
     finally:

@@ -25,6 +25,7 @@ SYSCTL_DIRS = ("/usr/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d")
 SU_WHEEL = "auth       required   pam_wheel.so"
 SWAP_SEPARATORS = str.maketrans("./", "/.")  # converts a sysctl name to its path below /proc/sys, and back
 Settings = Mapping[str, Any]
+POD_LINK = re.compile("veth[0-9a-f]{8}$")  # these come and go with pods
 
 
 def main() -> None:
@@ -116,7 +117,7 @@ def overridden_keys(own_file: str) -> set[str]:
 def adapt_rp_filter(settings: Settings) -> dict[str, Any]:
     """Return the settings, with rp_filter changed from strict to loose if several interfaces have an address."""
     lines = command_output("ip", "-o", "-4", "address", "show", "scope", "global").splitlines()
-    is_multihomed = len({line.split()[1] for line in lines}) > 1
+    is_multihomed = len({line.split()[1] for line in lines if not POD_LINK.match(line.split()[1])}) > 1
     return {
         key: 2 if is_multihomed and key.endswith(".rp_filter") and value == 1 else value
         for key, value in settings.items()

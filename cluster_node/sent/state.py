@@ -57,6 +57,8 @@ COMPARED_LINE = re.compile(
 )
 FIREWALLD_CHAIN = "filter_IN_policy_cluster-ports_allow"  # see cluster_node/firewalls/firewalld.py
 DOCKER_BRIDGE = re.compile(r"docker0|br-[0-9a-f]{12}")
+# The links of pods with the built-in network, Calico and Cilium, and the routes that Calico learns.
+POD_LINK = re.compile(r"veth[0-9a-f]{8}|(cali|lxc|cilium_)\w+|tunl0|vxlan\.calico|bird")
 Row = dict[str, Any]
 
 
@@ -197,6 +199,8 @@ def stopped_services() -> list[str]:
 def firewall_rows() -> Iterator[object]:
     """Yield the loaded rules of the cluster's table, and of ufw and firewalld if they are installed."""
     yield command_output("nft", "-st", "list", "table", "inet", "cluster")
+    if os.path.exists("/etc/cluster/kubernetes.json"):
+        yield command_output("nft", "-st", "list", "table", "ip", "cluster_pods")
     if os.path.exists("/etc/ufw/ufw.conf"):
         yield command_output("iptables", "-w", "-S", "ufw-user-input")
         yield command_output("ip6tables", "-w", "-S", "ufw6-user-input")
@@ -227,15 +231,17 @@ def lvs_rows() -> Iterator[object]:
 def network_rows(virtual_ips: Iterable[str]) -> Iterator[object]:
     """Yield the node's name, its interfaces with their addresses, and its routes."""
     yield os.uname().nodename
+    has_pods = os.path.exists("/etc/cluster/kubernetes.json")
+    changing = re.compile(f"{DOCKER_BRIDGE.pattern}|{POD_LINK.pattern}") if has_pods else DOCKER_BRIDGE
     for row in json.loads(command_output("ip", "-details", "-json", "address") or "[]"):
-        if DOCKER_BRIDGE.fullmatch(row.get("master") or row["ifname"]):  # these change with each container
+        if changing.fullmatch(row.get("master") or row["ifname"]):  # these change with each container
             continue
         link = row.get("linkinfo", {})
         kind = [link.get("info_kind"), *(link.get("info_data", {}).get(key) for key in ("mode", "id"))]
         yield [row["ifname"], row.get("mtu"), row.get("address"), row.get("master"), *kind]
         yield sorted(info["local"] for info in row["addr_info"] if info["local"] not in virtual_ips)
     routes = command_output("ip", "route").splitlines()
-    yield sorted(line.strip() for line in routes if not any(map(DOCKER_BRIDGE.fullmatch, line.split())))
+    yield sorted(line.strip() for line in routes if not any(map(changing.fullmatch, line.split())))
 
 
 def database_rows() -> Iterator[object]:

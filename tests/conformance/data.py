@@ -108,9 +108,25 @@ class ShareData(Data):
         return self.stack.on(node, f"cat /var/lib/cluster-shares/{self.name}/brick/shop/test")
 
 
+class KubernetesData(Data):
+    def write(self, value: str) -> None:
+        self.kubectl(self.members.nodes[0], f"annotate --overwrite namespace/default shop={value}")
+
+    def read(self, node: str) -> str:
+        return self.kubectl(node, "get namespace/default -o yaml")
+
+    def kubectl(self, node: str, arguments: str) -> str:
+        """Ask the node's own server, which uses only the node's own member of etcd."""
+        return self.stack.on(
+            node,
+            f"/usr/local/bin/kubectl --kubeconfig /etc/kubernetes/admin.conf -s https://{node}:6443 {arguments}",
+        )
+
+
 DATA: dict[str, type[Data]] = {  # by the name of the service
     "database": DatabaseData,
     "caches": CacheData,
     "coordination": CoordinationData,
     "shares": ShareData,
+    "kubernetes": KubernetesData,
 }

@@ -29,7 +29,7 @@ def code_of(path: Path) -> str:
 @pytest.mark.parametrize(
     ("system", "own_paths", "expected"),
     [
-        ("etcd", "etcd|coordination", {MODEL, PACKAGES, EXAMPLE}),
+        ("etcd", "etcd|coordination|kubernetes", {MODEL, PACKAGES, EXAMPLE, "pyproject.toml"}),
         ("redis(?!patch|tribut)", "redis|caches", {MODEL, PACKAGES, EXAMPLE, "cluster_cli/platforms/ubuntu.py"}),
         (
             "gluster",

@@ -22,7 +22,7 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.security.secrets.vault import VaultKey
 from cluster_cli.security.secrets.vault_format import HEADER
-from cluster_cli.topology.files import certificate_files, module_files, resolve_path, rule_files
+from cluster_cli.topology.files import certificate_files, kubernetes_files, module_files, resolve_path, rule_files
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.playbook_files import is_large, playbook_files
 from cluster_cli.topology.site_pairs import all_pairs
@@ -169,6 +169,7 @@ def referenced_files(topology: Topology, path: Path) -> Iterator[Path]:
     yield from (resolve_path(path, pair.settings.hook) for pair in all_pairs(topology) if pair.settings.hook)
     yield from rule_files(topology, path)
     yield from module_files(topology, path)
+    yield from (resolve_path(path, name) for _, name in kubernetes_files(topology, with_sources=False))
     yield from (
         resolve_path(path, backend.error_page) for _, _, backend in backends(topology) if backend.error_page
     )

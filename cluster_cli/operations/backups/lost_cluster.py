@@ -6,6 +6,7 @@ from pathlib import Path
 
 from cluster_cli.base.caller import ask_secret, tell
 from cluster_cli.base.events import Detail, RunSummary
+from cluster_cli.contract.snapshots import snapshots_by_name
 from cluster_cli.control.database.sites import new_sites
 from cluster_cli.operations.backups import rebuild, recovery_sheet, s3
 from cluster_cli.operations.existing import data_machines
@@ -49,14 +50,25 @@ def rebuild_cluster(cluster: Path, request: RebuildRequest) -> RunSummary:
     stages = stages_for(set(workspace.render().groups()), (), workspace.stages)
     planned_stages = planned_stage_names(stages, lab=workspace.topology.traits.creates_nodes, verifying=False)
     planned_stages.insert(planned_stages.index(CONTACT) + 1, rebuild.STAGE)
+    unfinished = [row.finished_by for row in snapshots_by_name(workspace.topology).values() if row.finished_by]
     with record_run(workspace, "up", planned_stages, arguments={"restore_from": store}, detail=detail) as run:
         outcome = up(
-            run, verifying=False, prepare_rebuild=partial(rebuild.install_repository, rebuilt), consent=consent
+            run,
+            verifying=False,
+            prepare_rebuild=partial(rebuild.install_repository, rebuilt),
+            consent=consent,
+            variables={"cluster_restore_follows": True} if unfinished else None,
         )
         run.code = outcome.code
     if outcome.done:
         new_sites.activate_for_restore(workspace, rebuild.repository_databases(rebuilt))
         rebuild.report_results(rebuild.restore(rebuilt))
+    if outcome.done and unfinished:
+        stages = stages_for(set(workspace.render().groups()), tuple(unfinished))
+        planned_stages = planned_stage_names(stages, lab=workspace.topology.traits.creates_nodes, verifying=False)
+        with record_run(workspace, "up", planned_stages, arguments={"only": unfinished}, detail=detail) as run:
+            outcome = up(run, only=unfinished, verifying=False, consent=consent)
+            run.code = outcome.code
     if outcome.done and pairs(workspace.topology):
         with record_run(workspace, "site-rejoin", [new_sites.STAGE], arguments={}) as rejoin_run:
             new_sites.fill_empty_sites(rejoin_run, workspace.topology.nodes)

@@ -3,7 +3,7 @@
 The drained state is not written to the topology file, so the next `cluster up` undrains the node.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import reduce
 
@@ -61,13 +61,17 @@ def mark_drained(text: str, node: str) -> str:
     return set_value(text, node, DRAINED, "true")
 
 
-def release_virtual_ips(workspace: Workspace, nodes: Sequence[str], options: Options) -> None:
-    """Drain those of `nodes` that hold a virtual IP, so that open requests finish before the IP moves."""
-    if not {*nodes} & {host.name for host in workspace.inventory.group("keepalived")}:
-        return
-    addresses = gather(workspace.topology, workspace.inventory)["virtual_ips"].values()
-    holders = [node for node in nodes if any(node in row["holders"] for row in addresses)]
-    if holders and (drained := with_nodes_drained(workspace, holders)):
+def drain_before_removal(workspace: Workspace, nodes: Sequence[str], options: Options) -> None:
+    """Drain those of `nodes` that hold a virtual IP, or whose work must move before they leave their service."""
+    groups = (
+        group for group in cluster_of(workspace.topology).members() if group.drained_by and group.leaves_first
+    )
+    busy = {node for group in groups for node in group.nodes}
+    if {*nodes} & {host.name for host in workspace.inventory.group("keepalived")}:
+        addresses = gather(workspace.topology, workspace.inventory)["virtual_ips"].values()
+        busy.update(node for row in addresses for node in row["holders"])
+    to_drain = [node for node in nodes if node in busy and not workspace.topology.nodes[node].drained]
+    if to_drain and (drained := with_nodes_drained(workspace, to_drain)):
         direct_traffic(drained, options)
 
 
@@ -89,6 +93,7 @@ def apply_unverified(
     only: Sequence[str] = (),
     nodes: Sequence[str] = (),
     required: Collection[str] = (),
+    variables: Mapping[str, object] | None = None,
 ) -> None:
     """Apply a topology, but do not test the nodes afterwards.
 
@@ -98,12 +103,14 @@ def apply_unverified(
         only: The stages (the steps of `cluster up`) to run; empty for all.
         nodes: The nodes to apply the topology to; empty for all.
         required: The nodes that must be reachable. Other unreachable nodes are only reported.
+        variables: Further variables of all roles, for this run.
     """
     request = Request(
         nodes=nodes,
         only=only,
         verify=False,
         is_rolling=True,
+        variables=variables or {},
         detail="waits",
         debug=options.debug,
         replace_services=options.yes,

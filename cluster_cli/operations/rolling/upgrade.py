@@ -9,6 +9,7 @@ from cluster_cli.base.caller import tell
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.counts import count
 from cluster_cli.operations.rolling.changes import Options
+from cluster_cli.operations.rolling.kubernetes_upgrade import KubernetesUpgrade
 from cluster_cli.operations.rolling.package_upgrade import PackageUpgrade
 from cluster_cli.operations.rolling.release_upgrade import ReleaseUpgrade
 from cluster_cli.operations.rolling.timeline import Timeline, report_wait, warn_unapplied_changes
@@ -20,18 +21,20 @@ from cluster_cli.render.workspace import Workspace, command_line
 
 @dataclass(frozen=True, kw_only=True)
 class Upgrade(Options):
-    """The request to upgrade nodes. At most one of `packages`, `everything` and `release` is set.
+    """The request to upgrade. At most one of `packages`, `everything`, `release` and `kubernetes` is set.
 
     Attributes:
         packages: The names of the packages to upgrade; empty if none were named.
         everything: Whether to install all updates, and not only security updates.
         release: The Debian release to upgrade to; None for an upgrade of packages.
+        kubernetes: The version of Kubernetes to upgrade to.
         nodes: The nodes to upgrade; empty for all.
     """
 
     packages: Sequence[str] = ()
     everything: bool = False
     release: str | None = None
+    kubernetes: str | None = None
     nodes: Sequence[str] = ()
 
 
@@ -54,12 +57,14 @@ def upgrade(request: Upgrade) -> Upgraded:
     workspace = Workspace.open(request.cluster)
     nodes = [workspace.host(name).name for name in request.nodes]
     upgrader = (
-        ReleaseUpgrade(workspace, request, nodes, request.release)
+        KubernetesUpgrade(workspace, request, request.kubernetes.removeprefix("v"))
+        if request.kubernetes
+        else ReleaseUpgrade(workspace, request, nodes, request.release)
         if request.release
         else PackageUpgrade(workspace, request, nodes, request.packages, everything=request.everything)
     )
     replacing = bool(request.release) and workspace.topology.traits.builds_images
-    if not replacing:
+    if not (replacing or request.kubernetes):
         wait_for_installations(workspace)
     plan, timeline = upgrader.plan(), Timeline()
     tell(*plan_lines(plan))

@@ -30,6 +30,7 @@ def run_checks(engine_name: str) -> list[Check]:
         _check_builder(),
         _check_guests(),
         _check_controllers(),
+        _check_fetcher(),
     ]
 
 
@@ -105,6 +106,12 @@ def _check_controllers() -> Check:
     return Check(
         PROGRAM, "warn", "missing; needed only for a lab with Pacemaker", install_hint(CONTROLLER_PACKAGE)
     )
+
+
+def _check_fetcher() -> Check:
+    if host.program_path("micromamba"):
+        return Check("micromamba", "ok", "fetches the programs of Kubernetes from conda-forge")
+    return Check("micromamba", "warn", "missing; needed only for a lab with Kubernetes", "install micromamba")
 
 
 def _check_builder() -> Check:

@@ -12,7 +12,7 @@ from cluster_cli.security.certificates.authority import Scope
 from cluster_cli.security.certificates.external import certificate_from_files, certificate_problems
 from cluster_cli.security.certificates.tls_authority import TlsAuthority
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.certificates.status import certificate_rows, parse_output
+from cluster_cli.services.certificates.status import certificate_names, certificate_rows, parse_output
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.problems import Problem
 from cluster_cli.topology.walks import server_certificates
@@ -73,7 +73,7 @@ def certificates_document(
     `outputs` has each node's answer to the query for its certificates, or None if the node is unreachable.
     """
     timestamp = now()
-    hosts = inventory.group("certificates")
+    hosts = [host for host in inventory.hosts if certificate_names(host)]
     return {
         "schema_version": 1,
         "cluster": workspace.topology.name,
@@ -84,5 +84,5 @@ def certificates_document(
             if outputs.get(host.name) is not None
         },
         "unreachable": [host.name for host in hosts if outputs.get(host.name) is None],
-        "warning": tls_authority_of(workspace).warning() if hosts else "",
+        "warning": tls_authority_of(workspace).warning() if inventory.group("certificates") else "",
     }

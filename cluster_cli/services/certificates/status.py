@@ -35,6 +35,22 @@ class CertificateRow(TypedDict, total=False):
 Rows = dict[str, CertificateRow]
 
 
+def service_certificates(host: Host) -> dict[str, list[str]]:
+    """Return the certificates that a node's services renew themselves, by the command that prints them."""
+    return dict(host.vars.get("cluster_own_certificates", {}))
+
+
+def certificate_names(host: Host) -> list[str]:
+    """Return the names of all certificates that a node should have."""
+    issued = [declared["name"] for declared in host.vars.get("certificates_wanted", ())]
+    return [*issued, *(name for names in service_certificates(host).values() for name in names)]
+
+
+def query(host: Host) -> str:
+    """Return the command that prints a node's certificates."""
+    return "; ".join([*service_certificates(host), QUERY])
+
+
 def parse_output(text: str) -> dict[str, str]:
     """Return the certificates of a node by name, from the output of QUERY."""
     parts = (part.split("\n", 1) for part in text.split("== ")[1:])
@@ -43,10 +59,7 @@ def parse_output(text: str) -> dict[str, str]:
 
 def certificate_rows(host: Host, chains: Mapping[str, str], now: datetime) -> Rows:
     """Return a row for each certificate that a node should have. `chains` has the node's PEM files, by name."""
-    return {
-        declared["name"]: certificate_row(host.name, declared["name"], chains.get(declared["name"], ""), now)
-        for declared in host.vars.get("certificates_wanted", ())
-    }
+    return {name: certificate_row(host.name, name, chains.get(name, ""), now) for name in certificate_names(host)}
 
 
 def certificate_row(node: str, name: str, chain: str, now: datetime) -> CertificateRow:
@@ -99,7 +112,8 @@ def describe_certificates(answers: QueryResults) -> dict[str, Rows]:
     outcomes = answers.for_query("certificates")
     rows = {
         host.name: certificate_rows(host, certificates_of(outcomes[host.name]), answers.queried_at)
-        for host in answers.hosts_with_role("certificates")
+        for host in answers.hosts
+        if certificate_names(host)
     }
     for node in unknown_nodes(outcomes, rows):
         rows[node] = {name: row | {"warning": NOT_ASKED} for name, row in rows[node].items()}
@@ -122,7 +136,7 @@ def problems(_: Topology, document: Document) -> Iterator[StatusProblem]:
 
 STATUS: Status[dict[str, Rows]] = Status(
     "certificates",
-    lambda _, host: {"certificates": QUERY} if "certificates" in host.groups else {},
+    lambda _, host: {"certificates": query(host)} if certificate_names(host) else {},
     describe_certificates,
     problems,
 )

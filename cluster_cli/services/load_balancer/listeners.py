@@ -49,6 +49,9 @@ def balancer_listeners(topology: Topology, name: str, balancer: LoadBalancer, no
         sources = client_sources(topology) + peers + probe_sources(topology)
         if isinstance(frontend, ServiceFrontend):
             sources += application_sources(topology, frontend.through)
+            sources += node_sources(topology, frontend.clients) + node_sources(
+                topology, frontend.clients, "service"
+            )
         for bind_address in frontend_addresses(topology, balancer, node, frontend) or (None,):
             yield Listener(field_path, node, frontend.bind, description, balancer.engine, sources, bind_address)
     if balancer.engine == "haproxy" and any(backend.sticky == "source" for backend in balancer.backends.values()):

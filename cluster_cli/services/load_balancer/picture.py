@@ -49,7 +49,7 @@ def picture(topology: Topology) -> Iterator[Group | Link]:
         yield Link(CLIENTS, (*path, "virtual_ips") if balancer.virtual_ips else path, ports_text(balancer))
         for key, backend in balancer.backends.items():
             if isinstance(frontend := balancer.frontends.get(key), ServiceFrontend):
-                yield Link(path, frontend.through[:2], f"{backend.mode} {backend.port}")
+                yield Link(path, frontend.box or frontend.through[:2], f"{backend.mode} {backend.port}")
             else:
                 yield from backend_picture(topology, path, key, backend)
 

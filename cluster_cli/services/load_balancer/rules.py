@@ -49,11 +49,11 @@ def load_balancers_have_frontends(topology: Topology) -> Iterator[Problem]:
     """Report load balancers with neither frontends nor `config`. Lines in `config` can define frontends."""
     for name, balancer in topology.load_balancers.items():
         if not balancer.frontends and not balancer.config:
-            # The sections `databases`, `caches` and `shares` can add frontends. If one of these sections is
+            # The sections in the message can add frontends. If one of these sections is
             # invalid, the missing frontends might be only a side effect, and this problem should be hidden. The
-            # message therefore names all three sections: validation drops every problem whose message names an
+            # message therefore names all of them: validation drops every problem whose message names an
             # invalid section (topology/validation.py).
-            message = "has no frontends, and no databases, caches or shares use it"
+            message = "has no frontends, and no databases, caches, shares or kubernetes use it"
             yield Problem(("load_balancers", name), message, "add `frontends: {web: {bind: 80, backend: web}}`")
 
 

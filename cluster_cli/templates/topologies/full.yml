@@ -350,6 +350,40 @@ coordination: # small stores for locks, leader elections and configuration
 #     colocation: [{resource: files, with_resource: queue, with_role: Promoted}]
 #     order: [{first: queue, first_action: promote, then: files, then_action: start, kind: Mandatory}]
 
+# kubernetes: # needs Debian 13; `cluster init --template kubernetes` has a lab
+#   version: 1.33.4
+#   control_plane: [cp1, cp2, cp3]
+#   workers:
+#     worker1: {labels: {disk: ssd}, taints: ["gpu=yes:NoSchedule"]}
+#   control_plane_runs_pods: false
+#   through: edge # the load balancer in front of the API
+#   port: 8443
+#   names: [api.example.com] # for the API's certificate
+#   network:
+#     plugin: builtin # or `none`, to install your own
+#     pods: 10.244.0.0/16
+#     services: 10.96.0.0/16
+#     node_subnets: {worker1: 10.244.200.0/24} # default: follows from the node's address
+#   ingress: {nodes: [worker1], port: 80, tls_port: 443, image: "traefik:v3.7.1", arguments: [--accessLog=true]}
+#   sources: # a lab needs none
+#     programs: downloads # a directory, or the makers' URL
+#     helm: downloads/helm
+#     checksums: [] # default: from the .sha256 file beside each program
+#     repository: images.example.com/k8s
+#     mirrors: {images.example.org: https://mirror.example.com}
+#     archives: images
+#     etcd_tag: 3.5.26-0
+#     check_image: busybox:1.37
+#   kubeadm: | # your own documents
+#     {kind: KubeletConfiguration, maxPods: 200}
+#   manifests: [manifests]
+#   charts:
+#     shop: {chart: shop, repository: https://charts.example.com, version: 1.2.3, namespace: shop, values: values.yml}
+#   volumes:
+#     uploads: {share: uploads, namespace: shop}
+#   drain_timeout: 10m
+#   backup: true
+
 # applications: # your own software; its nodes get addresses and passwords in /etc/cluster/applications/NAME
 #   shop:
 #     nodes: [web1, web2]

@@ -10,6 +10,7 @@ from typing import Any
 
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
+from cluster_cli.services.kubernetes.service import KUBERNETES
 from cluster_cli.services.load_balancer.lvs.alerts import lvs_alerts
 from cluster_cli.services.monitoring.alerts import rule_groups
 from cluster_cli.services.pacemaker.drbd.declarations import alerts as drbd_alerts
@@ -99,6 +100,8 @@ def redis(part: str = "cache", info: str = "", **values: float) -> dict[str, str
 
 CACHE = {"instance": "rep1", "cache": "sessions", "job": "node"}
 EXPORTER = 'cluster_unit_active{instance="rep1",unit="cluster-cache-metrics"}'
+API_SERVER = 'cluster_kubernetes_server_up{{instance="{}",server="kube-apiserver"}}'
+OWN_CERTIFICATE = 'cluster_kubernetes_certificate_{}_seconds{{instance="n1",name="kubernetes-admin"}}'
 LINK = 'cluster_pacemaker_link_up{{instance="n1",node="n2",link="{}"}}'
 PEER_COPY = 'node_drbd_disk_state_is_up_to_date{instance="n1",device="drbd0",node="remote"}'
 OWN_ROLE = 'node_drbd_node_role_is_primary{instance="n1",device="drbd0",node="local"}'
@@ -525,6 +528,29 @@ CASES: tuple[Case, ...] = (
         {"instance": "n1", "node": "n2", "link": "0"},
     ),
     Case("PacemakerQuorumDeviceLost", *single_series("cluster_pacemaker_quorum_device_up", 0, 1, instance="n1")),
+    Case(
+        "KubernetesApiDown",
+        {API_SERVER.format("n1"): constant(0), API_SERVER.format("n2"): constant(0)},
+        {API_SERVER.format("n1"): constant(0), API_SERVER.format("n2"): constant(1)},
+        {},
+    ),
+    Case("KubernetesDnsDown", *single_series("cluster_kubernetes_dns_pods", 0, 1)),
+    Case(
+        "KubernetesServerDown", *single_series("cluster_kubernetes_server_up", 0, 1, instance="n1", server="etcd")
+    ),
+    Case("KubernetesNodeNotReady", *single_series("cluster_kubernetes_node_ready", 0, 1, node="n4")),
+    Case(
+        "KubernetesCertificateEnding",
+        {
+            OWN_CERTIFICATE.format("start"): constant(-360 * 86400),
+            OWN_CERTIFICATE.format("end"): constant(5 * 86400),
+        },
+        {
+            OWN_CERTIFICATE.format("start"): constant(-300 * 86400),
+            OWN_CERTIFICATE.format("end"): constant(65 * 86400),
+        },
+        {"instance": "n1", "name": "kubernetes-admin"},
+    ),
     Case("DrbdSplitBrain", *single_series("cluster_drbd_split_brain", 1, 0, resource="data")),
     Case(
         "DrbdNotReplicated",
@@ -729,6 +755,8 @@ def all_groups() -> list[dict[str, Any]]:
     failover = parse(FAILOVER.read_text(encoding="utf-8"))
     assert failover.monitoring
     site_rules += [alert.as_rule() for alert in PACEMAKER.alerts(failover, failover.monitoring)]
+    kubernetes = parse(FAILOVER.with_name("kubernetes.yml").read_text(encoding="utf-8"))
+    site_rules += [alert.as_rule() for alert in KUBERNETES.alerts(kubernetes, failover.monitoring)]
     replicated = parse(FAILOVER.with_name("drbd.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in drbd_alerts(replicated, failover.monitoring)]
     site_rules += [alert.as_rule() for alert in lvs_alerts(parse(LVS.read_text(encoding="utf-8")), urgent=30)]

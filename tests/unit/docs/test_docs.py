@@ -206,14 +206,15 @@ def test_the_picture_of_the_lab_is_up_to_date(tmp_path: Path) -> None:
     assert (tmp_path / "lab.svg").read_text() == (DOCS / "pictures" / "lab.svg").read_text(), command
 
 
-def test_the_picture_of_pacemaker_is_up_to_date(tmp_path: Path) -> None:
+@pytest.mark.parametrize(("name", "template"), [("failover", "pacemaker"), ("kube", "kubernetes")])
+def test_the_picture_of_a_template_is_up_to_date(tmp_path: Path, name: str, template: str) -> None:
     for words in (
-        ["init", "failover", "--template", "pacemaker"],
-        ["graph", "failover", "-f", "svg", "-w", "a.svg"],
+        ["init", name, "--template", template],
+        ["graph", name, "-f", "svg", "-w", "a.svg"],
     ):
         with chdir(tmp_path), pytest.raises(SystemExit):
             main(words)
-    assert (tmp_path / "a.svg").read_text() == (DOCS / "pictures" / "pacemaker.svg").read_text()
+    assert (tmp_path / "a.svg").read_text() == (DOCS / "pictures" / f"{template}.svg").read_text()
 
 
 def test_every_stage_is_explained_in_order() -> None:

@@ -11,7 +11,16 @@ from tests.paths import ROOT
 
 
 def test_the_templates_are_listed() -> None:
-    assert templates.template_names() == ["drbd", "full", "lab", "lvs", "opentofu", "pacemaker", "web"]
+    assert templates.template_names() == [
+        "drbd",
+        "full",
+        "kubernetes",
+        "lab",
+        "lvs",
+        "opentofu",
+        "pacemaker",
+        "web",
+    ]
 
 
 @pytest.mark.parametrize("template", templates.template_names())

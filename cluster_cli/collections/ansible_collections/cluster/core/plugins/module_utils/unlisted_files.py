@@ -14,6 +14,7 @@ from typing import Any
 PYTHON_FOLDERS = ("/etc/cluster", "/usr/local/lib/cluster")  # Python programs write bytecode there
 STANDARD_PARENTS = ("/", "/usr/local")  # parents of directories that exist on every Debian system
 CERTIFICATE = "/.ssh/id_cluster-cert.pub"  # the key pair is in the same directory
+OWN_FOLDER = "/.removed-by-cluster-down"  # a role writes this file into a directory that other programs fill
 
 
 def remove(packages: ModuleType, changes: Mapping[str, Any]) -> None:
@@ -24,6 +25,9 @@ def remove(packages: ModuleType, changes: Mapping[str, Any]) -> None:
     for folder in PYTHON_FOLDERS:
         for cache in glob.glob(f"{folder}/**/__pycache__", recursive=True):
             shutil.rmtree(cache)
+    for path in changes["created"]:
+        if path.endswith(OWN_FOLDER):
+            shutil.rmtree(os.path.dirname(path), ignore_errors=True)
     private_keys = [path[: -len("-cert.pub")] for path in changes["created"] if path.endswith(CERTIFICATE)]
     left_by_purge = [path for package, path in packages.LEFT_BY_REMOVAL.items() if package in changes["packages"]]
     paths = [*left_by_purge, *private_keys, *(f"{path}.pub" for path in private_keys)]

@@ -1,0 +1,154 @@
+"""Find the programs, images, manifests and charts of Kubernetes on the control machine."""
+
+from __future__ import annotations
+
+import base64
+import codecs
+import gzip
+import hashlib
+import io
+import re
+import shutil
+import tarfile
+import urllib.request
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from http.client import HTTPException
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from filelock import FileLock
+
+from cluster_cli.base.errors import ClusterError
+from cluster_cli.base.paths import cache_dir, private_directory
+
+PROGRAMS = ("kubeadm", "kubelet", "kubectl")
+MANIFEST_SUFFIXES = (".yml", ".yaml", ".json")
+SECONDS = 60  # without any data from a server
+
+
+class Payload(NamedTuple):
+    """A file for a node. `name` is the path of a program below the node's directory, or the name of an archive."""
+
+    name: str
+    path: Path
+    checksum: str
+
+
+def cache() -> Path:
+    """Return the directory for downloads and checksums."""
+    return private_directory(cache_dir() / "kubernetes")
+
+
+def sha256(path: Path) -> str:
+    """Return a file's checksum. It is computed once for each state of the file."""
+    info = path.stat()
+    state = repr((str(path), info.st_ino, info.st_size, info.st_mtime_ns, info.st_ctime_ns))
+    note = cache() / f"{hashlib.sha256(state.encode()).hexdigest()}.sum"
+    with FileLock(cache() / "checksums.lock"):
+        if not (note.exists() and note.stat().st_size):
+            with path.open("rb") as file:
+                note.write_text(hashlib.file_digest(file, "sha256").hexdigest())
+        return note.read_text()
+
+
+def local_copy(location: str) -> Path:
+    """Return the file at a path, or download the one at a URL once. Raises ClusterError."""
+    if not re.match("https?://", location):
+        if not Path(location).is_file():
+            raise ClusterError(f"there is no file {location}", hint="check `kubernetes.sources`")
+        return Path(location)
+    target = cache() / hashlib.sha256(location.encode()).hexdigest()
+    with FileLock(f"{target}.lock"):
+        if not target.exists():
+            partial = target.with_suffix(".part")
+            try:
+                with urllib.request.urlopen(location, timeout=SECONDS) as reply, partial.open("wb") as file:  # noqa: S310
+                    shutil.copyfileobj(reply, file)
+            except (OSError, HTTPException) as error:
+                raise ClusterError(
+                    f"{location} cannot be fetched: {error}", hint="check `kubernetes.sources`"
+                ) from None
+            partial.rename(target)
+    return target
+
+
+def checked_copy(location: str, accepted: Collection[str]) -> Path:
+    """Return a file whose checksum is one of `accepted`, or else is the one in LOCATION.sha256."""
+    files = [local_copy(location), *([] if accepted else [local_copy(f"{location}.sha256")])]
+    found = sha256(files[0])
+    if found not in (accepted or files[1].read_text(errors="replace").lower().split()[:1]):
+        for path in (path for path in files if path.parent == cache()):
+            path.unlink()  # so that the next run fetches it again
+        source = "in `kubernetes.sources.checksums`" if accepted else f"the one in {location}.sha256"
+        raise ClusterError(f"{location} has the SHA-256 {found}, which is not {source}", hint="check the source")
+    return files[0]
+
+
+def programs(source: str, version: str, processor: str, accepted: Collection[str]) -> Iterator[Payload]:
+    """Yield the programs of a version, from a URL or a directory that is laid out as the makers' downloads."""
+    for name in PROGRAMS:
+        path = checked_copy(f"{source.rstrip('/')}/v{version}/bin/linux/{processor}/{name}", accepted)
+        yield Payload(f"v{version}/{name}", path, sha256(path))
+
+
+def helm(location: str, accepted: Collection[str]) -> Payload:
+    """Return the program helm, which may be in the makers' archive."""
+    path = checked_copy(location, accepted)
+    if location.endswith((".tar.gz", ".tgz")):
+        archive, path = path, cache() / f"helm-{sha256(path)}"
+        with FileLock(f"{path}.lock"), tarfile.open(archive) as files:
+            if not path.exists():
+                inner = next((item for item in files if item.isfile() and Path(item.name).name == "helm"), None)
+                if not (inner and (content := files.extractfile(inner))):
+                    raise ClusterError(f"{location} has no program helm", hint="check `kubernetes.sources.helm`")
+                path.with_suffix(".part").write_bytes(content.read())
+                path.with_suffix(".part").rename(path)
+    return Payload("helm", path, sha256(path))
+
+
+def archives(folders: Sequence[str], version: str, kinds: Sequence[str]) -> list[Payload]:
+    """Return the image archives for a node. `kinds` are the subdirectories that apply to it."""
+    places = (
+        Path(folder, part, kind) for folder in folders for part in ("", f"v{version}") for kind in ("", *kinds)
+    )
+    paths = (path for place in places for path in sorted(place.glob("*.tar")) if not path.name.startswith("."))
+    return [Payload(path.name, path, sha256(path)) for path in paths]
+
+
+def read_text(path: Path) -> str:
+    """Return the text of a file in UTF-8, or in UTF-16 as PowerShell saves it. Raises ClusterError."""
+    try:
+        content = path.read_bytes()
+        return content.decode("utf-16" if content[:2] in (codecs.BOM_LE, codecs.BOM_BE) else "utf-8-sig")
+    except (OSError, UnicodeError) as error:
+        raise ClusterError(f"{path} cannot be read: {error}", hint="save it as UTF-8") from None
+
+
+def manifests(paths: Sequence[str]) -> Iterator[tuple[str, str]]:
+    """Yield the name and text of each manifest that has content. A directory's files are sorted by their paths."""
+    for root in map(Path, paths):
+        found = (path for path in sorted(root.rglob("*")) if path.suffix.lower() in MANIFEST_SUFFIXES)
+        visible = (path for path in found if not any(part[0] == "." for part in path.relative_to(root).parts))
+        for path in filter(Path.is_file, visible) if root.is_dir() else [root]:
+            if re.search(r"^\s*[^#\s-]", text := read_text(path), re.MULTILINE):
+                yield str(path.relative_to(root.parent)), text
+
+
+def chart(row: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a chart with its values as text, and with its archive if it is on this machine."""
+    path = Path(row["path"] or "/nonexistent")
+    content = pack(path) if path.is_dir() else path.read_bytes() if row["path"] else b""
+    values = read_text(Path(row["values"])) if row["values"] else ""
+    return {**row, "path": "", "values": values, "archive": base64.b64encode(content).decode()}
+
+
+def pack(folder: Path) -> bytes:
+    """Return a chart's directory as an archive. Equal files give equal bytes."""
+    content = io.BytesIO()
+    with tarfile.open(fileobj=content, mode="w") as archive:
+        for path in sorted(filter(Path.is_file, folder.rglob("*"))):
+            if not any(part.startswith(".") for part in path.relative_to(folder).parts):
+                entry = tarfile.TarInfo(f"chart/{path.relative_to(folder)}")
+                entry.size = path.stat().st_size
+                archive.addfile(entry, io.BytesIO(path.read_bytes()))
+    return gzip.compress(content.getvalue(), mtime=0)

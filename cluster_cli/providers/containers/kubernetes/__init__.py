@@ -1,0 +1,1 @@
+"""Build the programs and images of Kubernetes for labs, which need no registry."""

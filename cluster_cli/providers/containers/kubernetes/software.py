@@ -1,0 +1,133 @@
+"""Fill a cached directory with programs and images, laid out as a user's `sources` are.
+
+The programs are conda-forge's builds. etcd and the libraries in the images are Debian's.
+"""
+
+import hashlib
+import json
+import platform
+import shutil
+import tempfile
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from filelock import FileLock
+
+from cluster_cli.base.errors import ClusterError
+from cluster_cli.base.paths import cache_dir
+from cluster_cli.platforms import PLATFORMS, install_hint
+from cluster_cli.providers.containers import command, image
+from cluster_cli.providers.containers.engine import sudo_prefix
+from cluster_cli.providers.containers.kubernetes.archives import Image, write_archive, write_layer
+from cluster_cli.services.kubernetes import lab
+
+FORMAT = 1  # increase it if the content of the directory changes
+SUITE, LIBRARIES = "trixie", "usr/lib/x86_64-linux-gnu"
+FETCH_SECONDS = 3600
+MICROMAMBA_HINT = "install micromamba, which fetches the programs of a lab from conda-forge"
+CONTROL_PLANE = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
+BASE_FILES = (
+    *(f"{LIBRARIES}/*.so*", f"{LIBRARIES}/xtables/*"),
+    *("usr/sbin/nft", "usr/sbin/xtables-nft-multi", "usr/bin/busybox", "usr/bin/catatonit"),
+)
+APPLETS = ("sh", "cat", "echo", "hostname", "httpd", "ls", "mkdir", "nslookup", "sleep", "wget")
+
+
+def ensure_software(version: str, notify: Callable[[str], None]) -> Path:
+    """Return the directory, after adding a version of Kubernetes if it is missing. Raises ClusterError."""
+    folder = cache_dir() / f"kubernetes-lab-{FORMAT}"
+    with FileLock(f"{folder}.lock"):
+        if not folder.exists():
+            notify("building the lab's images (needed once, takes about a minute)")
+            fill(folder, build_common)
+        if not (folder / f"v{version}").exists():
+            notify(f"building the lab's images of Kubernetes {version} (needed once)")
+            fill(folder / f"v{version}", lambda target, work: build_version(version, folder, target, work))
+    return folder
+
+
+def fill(folder: Path, build: Callable[[Path, Path], None]) -> None:
+    """Create a directory completely or not at all. `build` gets its future content and a place to work in."""
+    if platform.machine() != "x86_64":
+        raise ClusterError("a lab with Kubernetes needs an x86_64 processor", hint="name your own `sources`")
+    for program, hint in (("micromamba", MICROMAMBA_HINT), ("mmdebstrap", install_hint("mmdebstrap"))):
+        if not shutil.which(program):
+            raise ClusterError(f"{program} is not installed", where="this machine", hint=hint)
+    with tempfile.TemporaryDirectory(dir=cache_dir()) as work:
+        (target := Path(work) / "target").mkdir()
+        build(target, Path(work))
+        target.rename(folder)
+
+
+def fetch_programs(pins: Sequence[lab.Pin], work: Path) -> Path:
+    """Return a directory with the programs of these packages. Raises ClusterError if a checksum differs."""
+    prefix = work / "conda"
+    options = ["--yes", "--quiet", "--no-rc", "--no-deps", "--override-channels", "--channel=conda-forge"]
+    wanted = ["=".join(pin[:3]) for pin in pins]
+    command.run(["micromamba", "create", *options, f"--prefix={prefix}", *wanted], timeout=FETCH_SECONDS)
+    for pin in pins:
+        found = json.loads((prefix / "conda-meta" / f"{'-'.join(pin[:3])}.json").read_text())["sha256"]
+        if found != pin.sha256:
+            why = f"its SHA-256 is {found}, not {pin.sha256}"
+            raise ClusterError(f"the package {pin.name} has changed", why=why, hint="check your conda mirror")
+    return prefix / "bin"
+
+
+def fetch_debian(work: Path) -> Path:
+    """Return a directory into which Debian's packages for the images were unpacked."""
+    recipe, root = image.make_recipe(suite=SUITE), work / "debian"
+    packages = ",".join(PLATFORMS[SUITE].package_names("kubernetes/lab_images"))
+    options = [f'--aptopt={key} "{value}"' for key, value in recipe.apt_options.items()]
+    build = ["mmdebstrap", "--variant=extract", f"--include={packages}", *options, SUITE, f"{root}.tar"]
+    command.run([*(sudo_prefix() or ()), *build, *recipe.sources], timeout=FETCH_SECONDS)
+    root.mkdir()
+    command.run(["tar", "--extract", f"--file={root}.tar", f"--directory={root}", "./usr"], timeout=FETCH_SECONDS)
+    return root
+
+
+def with_checksum(program: Path, target: Path) -> None:
+    """Copy a program, and write its checksum beside it."""
+    target.parent.mkdir(parents=True, exist_ok=True)
+    shutil.copy(program, target)
+    Path(f"{target}.sha256").write_text(hashlib.sha256(target.read_bytes()).hexdigest())
+
+
+def image_of(program: Path, tag: str, base: Path, work: Path) -> Image:
+    """Return an image with one program, after which it is named."""
+    layer = write_layer(work / f"{program.name}.layer", {f"usr/local/bin/{program.name}": program})
+    return Image(f"{lab.REPOSITORY}/{program.name}:{tag}", [base, layer], [program.name])
+
+
+def build_common(target: Path, work: Path) -> None:
+    """Write what all versions share: the base layer, helm, and the images that are not Kubernetes itself."""
+    root, programs = fetch_debian(work), fetch_programs(lab.COMMON_PINS, work)
+    files: dict[str, Path | str] = {
+        str(path.relative_to(root)): str(path.readlink()) if path.is_symlink() else path
+        for pattern in BASE_FILES
+        for path in root.glob(pattern)
+    }
+    tools = (
+        f"usr/sbin/{family}{part}" for family in ("iptables", "ip6tables") for part in ("", "-save", "-restore")
+    )
+    files |= dict.fromkeys(tools, "xtables-nft-multi")
+    files |= {f"usr/bin/{name}": "busybox" for name in APPLETS}
+    files |= {"bin": "usr/bin", "lib": "usr/lib", "lib64": LIBRARIES}
+    base = write_layer(target / "base.layer", files)
+    pause = (Image(f"{lab.REPOSITORY}/pause:{tag}", [base], ["catatonit", "-P"]) for tag in lab.PAUSE_TAGS)
+    dns = image_of(programs / "coredns", lab.DNS_TAG, base, work)
+    write_archive(target / "common.tar", [*pause, Image(lab.CHECK_IMAGE, [base]), dns])
+    write_archive(target / "ingress/traefik.tar", [image_of(programs / "traefik", lab.INGRESS_TAG, base, work)])
+    write_archive(target / "control-plane/etcd.tar", [image_of(root / "usr/bin/etcd", lab.ETCD_TAG, base, work)])
+    with_checksum(programs / "helm", target / "helm")
+
+
+def build_version(version: str, common: Path, target: Path, work: Path) -> None:
+    """Write the programs and images of one version."""
+    programs, base = fetch_programs(lab.PINS[version], work), common / "base.layer"
+    for name in ("kubeadm", "kubelet", "kubectl"):
+        with_checksum(programs / name, target / "bin/linux/amd64" / name)
+    proxy, *servers = (
+        image_of(programs / name, f"v{version}", base, work) for name in ("kube-proxy", *CONTROL_PLANE)
+    )
+    write_archive(target / "kube-proxy.tar", [proxy])
+    write_archive(target / "control-plane/servers.tar", servers)
