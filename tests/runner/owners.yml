@@ -57,6 +57,10 @@ e2e/full_template: [cluster_cli/templates/topologies/full.yml]
 e2e/host_systems: [ssh_trust, access, login_files, audit, selinux, roles/logs/*launcher*]
 e2e/killed_drills: *drills
 e2e/listed_machines: [cluster_cli/operations/machine_lists/*]
+e2e/kubernetes: &kubernetes [kubernetes, cluster_cli/*/kubernetes*, cluster_cli/providers/containers/nesting.py]
+e2e/kubernetes_machines: *kubernetes
+e2e/kubernetes_recovery: *kubernetes
+e2e/kubernetes_speed: *kubernetes
 e2e/logins: [ssh_trust, access, login_files]
 e2e/lvs: [lvs, lvs_server, cluster_cli/services/load_balancer/lvs/*]
 e2e/machine_drills: *drills
