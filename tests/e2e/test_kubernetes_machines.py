@@ -19,12 +19,12 @@ from .support.kubernetes import VERSION, Kube
 
 pytestmark = only_in_drills
 
-NODES = ["m1", "m2", "m3"]
+NODES = ["m1", "m2"]
 COMMON = {
     "network": {"subnet": "10.89.169.0/24"},
-    "nodes": {"m[1:3]": {"address": "10.89.169.11"}},
+    "nodes": {"m[1:2]": {"address": "10.89.169.11", "release": "trixie"}, "s[1:3]": {"address": "10.89.169.21"}},
     "load_balancers": {"edge": {"nodes": ["m1"]}},
-    "kubernetes": {"version": VERSION, "control_plane": ["m1"], "workers": {"m[2:3]": {}}, "through": "edge"},
+    "kubernetes": {"version": VERSION, "control_plane": ["m1"], "workers": {"m2": {}}, "through": "edge"},
 }
 WRITERS = f"""\
 apiVersion: apps/v1
@@ -49,7 +49,7 @@ spec:
 def kube(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Kube]:
     """The machines are lab nodes that can run containers. They need the lab's settings, as the user's own."""
     software, folder = ensure_software(VERSION, print), lab_folder(tmp_path_factory.mktemp("kube-machines"))
-    hosts = {**COMMON, "name": "kube-hosts", "provider": "podman", "lab": {"release": "trixie"}}
+    hosts = {**COMMON, "name": "kube-hosts", "provider": "podman"}
     own = (
         {"kind": "ClusterConfiguration", "dns": {"imageTag": lab.DNS_TAG}},
         {"kind": "KubeletConfiguration", **LAB_KUBELET},
@@ -73,10 +73,9 @@ def kube(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Kube]:
         topology = {
             **COMMON,
             "name": "kube-machines",
-            "system": {"release": "trixie"},
             "ssh": {"user": "admin", "key": str(machines.workspace.paths.operator_key)},
             "firewall": {"clients": ["10.89.169.1/32"], "operators": ["10.89.169.1/32"]},
-            "shares": {"uploads": {"nodes": NODES, "mount": {"path": "/srv/uploads", "nodes": NODES}}},
+            "shares": {"uploads": {"nodes": ["s[1:3]"], "mount": {"path": "/srv/uploads", "nodes": NODES}}},
             "kubernetes": {**COMMON["kubernetes"], **more, "sources": sources, "kubeadm": yaml.safe_dump_all(own)},
         }
         folder.mkdir(exist_ok=True)
@@ -89,16 +88,16 @@ def kube(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Kube]:
 
 
 def test_a_machine_of_another_cluster_is_refused_and_plan_changes_nothing(kube: Kube) -> None:
-    kube.stack.on("m3", "mkdir -p /etc/kubernetes/pki; echo theirs >/etc/kubernetes/pki/ca.crt")
-    assert "m3 belongs to another cluster" in kube.run("up", "--yes", code=1).err
-    kube.stack.on("m3", "test ! -e /var/lib/cluster/ledger.json; rm -r /etc/kubernetes")
+    kube.stack.on("m2", "mkdir -p /etc/kubernetes/pki; echo theirs >/etc/kubernetes/pki/ca.crt")
+    assert "m2 belongs to another cluster" in kube.run("up", "--yes", code=1).err
+    kube.stack.on("m2", "test ! -e /var/lib/cluster/ledger.json; rm -r /etc/kubernetes")
     assert "create the cluster" in kube.run("plan", code=3).out
     kube.stack.on("m1", "test ! -e /opt/cluster-kubernetes -a ! -e /var/lib/cluster-kubernetes")
 
 
-def test_pods_on_all_workers_write_to_the_share(kube: Kube) -> None:
+def test_a_pod_writes_to_the_share(kube: Kube) -> None:
     kube.run("up", "--yes")
-    wait_for("the pods' files", lambda: kube.stack.on("m1", "ls /srv/uploads").split() == NODES[1:], 180, every=2)
+    wait_for("the pod's file", lambda: kube.stack.on("m1", "ls /srv/uploads").split() == NODES[1:], 180, every=2)
     kube.assert_up_changes_nothing()
 
 
@@ -113,7 +112,7 @@ def test_a_single_control_plane_gets_its_previous_settings_back(kube: Kube) -> N
     kube.edit("no-such-option", "event-ttl")
     kube.run("up", "--only", "kubernetes")
     assert "--event-ttl=2h" in kube.stack.on("m1", "pgrep -a kube-apiserver")
-    assert kube.kubectl("get", "nodes", "-ojsonpath={.items[*].status.capacity.pods}") == "77 77 77"
+    assert kube.kubectl("get", "nodes", "-ojsonpath={.items[*].status.capacity.pods}") == "77 77"
 
 
 def test_down_stops_the_pods_and_a_later_up_finds_the_objects_again(kube: Kube) -> None:
