@@ -50,7 +50,10 @@ def pod_subnets(topology: Topology, kubernetes: Kubernetes) -> dict[str, IPv4Net
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
-    """Yield the ports. Those of etcd are open to all nodes, because a removed member votes until it has left."""
+    """Yield the ports. Those of etcd are open to all nodes, because a removed member votes until it has left.
+
+    Servers in pods name no process: they belong to no unit of the cluster, so they would count as somebody else's.
+    """
     if not (kubernetes := topology.kubernetes):
         return
     balancer, pods = topology.load_balancers.get(kubernetes.through), (kubernetes.network.pods,)
@@ -63,7 +66,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
         for port in (*LOCAL_PORTS, *(LOCAL_CONTROL_PORTS if node in kubernetes.control_plane else ())):
             yield Listener(SECTION, node, port, "Kubernetes", "", (), LOOPBACK)
     for node in kubernetes.control_plane:
-        yield Listener(SECTION, node, API_PORT, "the API of Kubernetes", "kube-apiserver", api_clients)
+        yield Listener(SECTION, node, API_PORT, "the API of Kubernetes", "", api_clients)
         for port in (ETCD_PORT, PEER_PORT):
             yield Listener(SECTION, node, port, "etcd of Kubernetes", "", all_node_sources(topology))
 
