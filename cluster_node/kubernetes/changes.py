@@ -80,7 +80,7 @@ def configure(settings: Settings) -> list[str]:
         APPLIED.write_text(MAY_BE_DOWN, encoding="utf-8")
         try:
             with_kubelet_stopped(settings, lambda: write_servers(settings))
-            phases(settings, "kubelet-start")
+            restart_kubelet(settings)
             health.wait(settings, TRIAL_SECONDS)
         except RefusedError as error:
             with_kubelet_stopped(settings, lambda: [path.write_bytes(text) for path, text in previous.items()])
@@ -88,6 +88,18 @@ def configure(settings: Settings) -> list[str]:
             raise RefusedError(f"the previous configuration is back, because with the new one {error}") from error
         mark_applied(settings)
     return ["apply kubeadm's configuration"]
+
+
+def restart_kubelet(settings: Settings) -> None:
+    """Write kubelet's configuration, and restart it.
+
+    kubeadm takes a worker's CA, which has no key, for an external one. So it gets a directory without any.
+    """
+    cluster, kubelet, proxy = settings["configuration"]
+    x509 = {"x509": {"clientCAFile": str(PKI / "ca.crt")}}
+    kubelet = {**kubelet, "authentication": {**x509, **kubelet.get("authentication", {})}}
+    documents = [{**cluster, "certificatesDir": "/run/cluster-no-certificates"}, kubelet, proxy]
+    phases({**settings, "configuration": documents}, "kubelet-start")
 
 
 def write_servers(settings: Settings) -> None:
