@@ -22,6 +22,8 @@ INDEX_STAMPS = ("/var/lib/apt/periodic/update-success-stamp", INDEX)
 SOURCES = "/etc/apt/sources.list"
 # The directories that an installation fills, each with the gigabytes that a new release needs there.
 FOLDERS = {"/var/lib/dpkg": 0.5, "/var/cache/apt/archives": 2.0}
+# apt protects these packages although a minimal system lacks them. GlusterFS brings e2fsprogs along.
+PROTECTED = {"e2fsprogs"}
 CLEAN_COMMAND = "apt-get clean"  # for hints
 
 POLICY = "/usr/sbin/policy-rc.d"
@@ -125,7 +127,7 @@ def remove(names: Sequence[str], keep_config: Collection[str]) -> None:
         run("debconf-set-selections", stdin=answers)
     for verb, keeps in (("remove", True), ("purge", False)):
         if chosen := [name for name in names if (name in keep_config) == keeps]:
-            run(*APT, verb, *chosen)
+            run(*APT, verb, *chosen, *(["--allow-remove-essential"] if PROTECTED & {*chosen} else []))
 
 
 def is_interrupted() -> bool:

@@ -77,6 +77,13 @@ def test_units_that_ran_before_are_restored() -> None:
     assert systemd.calls == ["enable haproxy.service", "disable nginx.service", stop, "start haproxy.service"]
 
 
+def test_pods_are_stopped_after_kubelet_and_before_containerd() -> None:
+    changes = {**CHANGES, "services": ["containerd", "cluster-pods", "kubelet"], "created": []}
+    systemd = Systemd()
+    units.Units(systemd, changes, None, []).stop_and_clean()
+    assert systemd.calls == ["stop kubelet.service", "stop cluster-pods.service", "stop containerd.service"]
+
+
 def test_servers_for_restore_tests_are_unmasked(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """A unit stays masked if it was masked before, or if no service masks it."""
     for name in ("etcd", "redis-server", "mariadb", "cups"):

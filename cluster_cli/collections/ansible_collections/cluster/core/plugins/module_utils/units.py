@@ -21,6 +21,8 @@ UNIT_OR_DROP_IN = rf"{FOLDER}/([^/]+\.(?:service|socket|timer|path))(?:\.d/.*)?$
 # Services of the operating system. When this node is removed from a cluster that keeps running, only these
 # services are started again. Any other service could disturb the remaining nodes.
 SYSTEM_SERVICES = r"(systemd-.+|apt-daily.*|dnf-.+|auditd|chronyd?|crond?|nftables|ntp|ntpsec|rsyslog|sshd?)\.\w+"
+# kubelet would start the pods again, and cluster-pods needs containerd to stop them.
+STOP_FIRST = ("kubelet.service", "cluster-pods.service")
 VERBS = {"enabled": "enable", "disabled": "disable", "masked": "mask"}
 
 
@@ -56,7 +58,9 @@ class Units:
 
         The state directories of the installed units below /var/lib are deleted.
         """
-        for name in [*self.started, *self.installed]:
+        names = [*self.started, *self.installed]
+        first = [name for name in STOP_FIRST if name in names]
+        for name in [*first, *(name for name in names if name not in first)]:
             if self.exists(name):
                 systemctl(self.module, "stop", name)
         for name in self.installed:
