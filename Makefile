@@ -33,7 +33,7 @@ up: setup
 down: setup
 	@$(BIN)/cluster down $(CLUSTER) --yes
 
-lint: setup
+lint: forecasts # as in `make test`; the packages change what mypy infers
 	@scripts/lint
 
 unit: forecasts

@@ -36,12 +36,12 @@ API_ARGUMENTS = {
     "shutdown-watch-termination-grace-period": "2s",
 }
 # A lab node sees the host's disk and resolver, and cannot change the size of the kernel's connection table.
-LAB_KUBELET = {
+LAB_KUBELET: Document = {
     "resolvConf": "",
     "imageGCHighThresholdPercent": 100,
     "evictionHard": {"nodefs.available": "1%", "imagefs.available": "1%", "nodefs.inodesFree": "1%"},
 }
-LAB_PROXY = {"conntrack": {"maxPerCore": 0}}
+LAB_PROXY: Document = {"conntrack": {"maxPerCore": 0}}
 # The lab's CoreDNS is too old for kubeadm's file. It asks no outside server.
 LAB_COREFILE = """\
 .:53 {
@@ -126,7 +126,7 @@ def cluster_document(topology: Topology, kubernetes: Kubernetes) -> Document:
 def configuration(topology: Topology, kubernetes: Kubernetes) -> list[Document]:
     """Return the documents for the cluster, kubelet and kube-proxy."""
     in_lab = topology.traits.builds_images
-    bodies = (
+    bodies: tuple[Document, ...] = (
         cluster_document(topology, kubernetes),
         {"cgroupDriver": "systemd", "failSwapOn": False, "failCgroupV1": False, **(LAB_KUBELET if in_lab else {})},
         {"mode": "iptables", "iptables": {"localhostNodePorts": False}, **(LAB_PROXY if in_lab else {})},
