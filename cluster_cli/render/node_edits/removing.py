@@ -48,28 +48,32 @@ def remove(text: str, node: str) -> str:
 
 
 def remove_services(text: str, node: str, databases: tuple[str, ...]) -> str:
-    """Remove a node from all services, but not from `nodes`.
+    """Remove a node from all services, but not from `nodes` and its networks.
 
     Args:
         databases: The databases whose data is on the node. To make `cluster up` stop the node's database server,
             the node is added to the `spares` (unused reserve nodes) of each of these databases.
     """
-    text = remove_references(text, node, except_in="spares")
+    text = remove_references(text, node, only_services=True)
     for name in databases:
         text = add_spare(text, name, node)
     return text
 
 
-def remove_references(text: str, node: str, *, except_in: str = "", below: tuple[str, ...] = ()) -> str:
-    """Remove all references to a node. If the field name of a list is `except_in`, the node stays in that list.
+def remove_references(text: str, node: str, *, only_services: bool = False, below: tuple[str, ...] = ()) -> str:
+    """Remove all references to a node. With `only_services`, it stays a spare, and stays on its networks.
 
     If `below` is given, only the references below that path are removed. Raises ClusterError if a list that
     needs at least one node would become empty.
     """
 
+    def stays(reference: Reference) -> bool:
+        is_spare = not reference.single and reference.path[-2] == "spares"
+        return only_services and (is_spare or reference.path[0] == "networks")
+
     def matching_references() -> list[Reference]:
         inside = (reference for reference in find_references(text, node) if reference.path[: len(below)] == below)
-        return [reference for reference in inside if reference.single or reference.path[-2] != except_in]
+        return [reference for reference in inside if not stays(reference)]
 
     if emptied_paths := [
         reference.path[:-1]

@@ -144,3 +144,9 @@ def test_a_node_whose_anchor_is_used_is_not_removed() -> None:
     with pytest.raises(ClusterError, match="anchor &big is still used") as caught:
         remove("name: shop\nprovider: podman\nnodes:\n  a: &big {weight: 2}\n  b: *big\n", "a")
     assert caught.value.code == 2
+
+
+def test_a_node_that_leaves_its_services_stays_on_its_networks() -> None:
+    networks = "networks:\n  storage: {subnet: 10.0.3.0/24, nodes: [db1, db4]}\n"
+    assert remove_services(SHOP + networks, "db4", ()).endswith(networks)
+    assert remove(SHOP + networks, "db4").endswith("nodes: [db1]}\n")
