@@ -17,6 +17,7 @@ from cluster_cli.security.secrets.store import Secrets
 CERT_DIR = "/etc/cluster/certificates"
 COLLECT = {
     "authority": files.content(f"{CERT_DIR}/ca.pem"),
+    "addresses": "ip -brief address",
     "chains": f"cd {CERT_DIR} && for name in */; do echo == ${{name%/}}; cat $name/cert.pem; done",
     "publics": f"cd {CERT_DIR} && for name in */; do echo == ${{name%/}}; "
     "openssl pkey -pubout -in $name/key.pem; done",
@@ -83,12 +84,17 @@ def test_combined_files_contain_the_chain_and_the_key(observed):
 
 
 @pytest.fixture
-def served(node):
-    """Return the certificate that each frontend sends. The client verifies the chain and the name."""
+def served(node, observed):
+    """Return the certificate that each frontend sends. The client verifies the chain and the name.
+
+    A frontend that listens only on a virtual IP of another node is left out, because that node would answer.
+    """
     if "MOLECULE_SCENARIO_NAME" in os.environ and os.environ["MOLECULE_SCENARIO_NAME"] == "certificates":
         pytest.skip("no service runs in this scenario")
     certificates = {}
     for frontend, address, port in tls_frontends(node):
+        if address != node.address and f" {address.strip('[]')}/" not in observed["addresses"].stdout:
+            continue
         proxied = frontend.get("accept_proxy", False)
         settings = tls.frontend_settings(node, frontend)
         certificates[frontend["tls"]["certificate"]] = client.fetch_certificate(
