@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import fcntl
-import json
 import re
 import sys
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.cluster.core.plugins.plugin_utils.catch_up import follow_progress
+from ansible_collections.cluster.core.plugins.plugin_utils.catch_up import follow_progress, progress_text
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import NodeMessages
 from ansible_collections.cluster.core.plugins.plugin_utils.progress import show_note
 
@@ -79,9 +78,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             module_args={"cmd": self._task.args["catch_up"]},
             task_vars=task_vars,
         )
-        if result.get("rc") == 0:
-            return str(json.loads(result["stdout"]))
-        return str(result.get("stderr") or result.get("msg") or "the node does not answer")
+        return progress_text(result)
 
     def _unchanged_result(self, failed_node: str) -> dict[str, Any]:
         """Return the result of a node that is not changed, because the change failed on another node."""

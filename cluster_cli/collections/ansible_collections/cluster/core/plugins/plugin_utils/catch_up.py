@@ -2,12 +2,21 @@
 
 from __future__ import annotations
 
+import json
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from ansible_collections.cluster.core.plugins.plugin_utils.progress import report_progress
 
 SHORTEST_PAUSE, LONGEST_PAUSE = 0.2, 5.0
+
+
+def progress_text(result: Mapping[str, Any]) -> str:
+    """Return the JSON string that the module `command` has printed, or its error."""
+    if result.get("rc") == 0:
+        return str(json.loads(result["stdout"]))
+    return str(result.get("stderr") or result.get("msg") or "the node does not answer")
 
 
 def follow_progress(node: str, ask: Callable[[], str], patience: float) -> str:
