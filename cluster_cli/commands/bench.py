@@ -1,4 +1,4 @@
-"""Define `cluster bench`, which measures a frontend, a web server or a database under load."""
+"""Define `cluster bench`, which measures a frontend, a web server, a database or compute nodes."""
 
 import json
 from pathlib import Path
@@ -12,7 +12,7 @@ from cluster_cli.commands.options import cluster_option, output_option, plain_op
 MIN_SECONDS, MAX_SECONDS, MAX_CONNECTIONS = 3, 300, 256
 
 
-@click.command(short_help="Measure a frontend or a database under load.")
+@click.command(short_help="Measure a frontend, a database or compute nodes.")
 @click.argument("name", metavar="[TARGET]", required=False)
 @cluster_option
 @click.option(
@@ -40,6 +40,12 @@ MIN_SECONDS, MAX_SECONDS, MAX_CONNECTIONS = 3, 300, 256
     shell_complete=node_names,
     help="Node that generates the load. Choose a node that is not part of TARGET. Default: this machine.",
 )
+@click.option(
+    "--size",
+    metavar="NUMBER",
+    type=click.IntRange(100, 1_000_000),
+    help="For compute nodes: the order of HPL's matrix. Default: 1400 times the square root of a node's cores.",
+)
 @click.option("--force", is_flag=True, help="Start even if the cluster has problems.")
 @yes_option
 @plain_option
@@ -57,16 +63,22 @@ def command(context: click.Context, /, name: str | None, cluster: Path, output: 
     and `sysbench` for databases. The exit code is 1 if the percentage of
     failed requests is higher than `slo.failed_requests` in the topology.
 
+    The target `slurm` runs HPL on each idle compute node, and measures the
+    latency and bandwidth of MPI between them. The exit code is 1 if a node or
+    a link fails, or is much slower than the others.
+
     \b
     cluster bench -C shop                              list what can be measured
     cluster bench -C shop edge/shop                    measure a frontend
     cluster bench -C shop database/main                measure a database
     cluster bench -C shop edge/shop --clients-on db1   send the requests from a node
+    cluster bench -C hpc slurm                         measure the compute nodes
     """
-    from cluster_cli.commands.show.bench import bench_result, next_step, target_list
+    from cluster_cli.commands.show import bench, compute_bench
     from cluster_cli.commands.show.console import show
     from cluster_cli.operations.bench import targets
     from cluster_cli.operations.bench.bench import BenchRequest, run_bench
+    from cluster_cli.operations.bench.compute import run_compute_bench
     from cluster_cli.render.workspace import Workspace
 
     workspace = Workspace.open(cluster)
@@ -75,14 +87,16 @@ def command(context: click.Context, /, name: str | None, cluster: Path, output: 
         if output == "json":
             click.echo(json.dumps(targets.targets_document(all_targets), indent=1))
         else:
-            show(target_list(all_targets))
+            show(bench.target_list(all_targets))
         return
     target = targets.find_target(all_targets, name)
-    result = run_bench(workspace, BenchRequest(name, **options))
+    request = BenchRequest(name, **options)
+    result = run_compute_bench(workspace, target, request) if target.computes else run_bench(workspace, request)
     if output == "json":
         click.echo(json.dumps(result.document, indent=1))
     else:
-        show(bench_result(result.document))
+        view = compute_bench if target.computes else bench
+        show(view.bench_result(result.document))
         click.echo(f"report: {result.report}", err=True)
-        click.echo(f"next: {next_step(workspace, target, result.document)}", err=True)
+        click.echo(f"next: {view.next_step(workspace, target, result.document)}", err=True)
     context.exit(result.code)

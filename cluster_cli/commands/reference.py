@@ -89,14 +89,24 @@ databases:
   main:
     nodes: [web1, lb1, lb2]
     through: edge
-    schemas: [shop]
-    accounts: {shop: {schemas: [shop]}}""",
+    schemas: [shop, slurm]
+    accounts: {shop: {schemas: [shop]}, slurm: {schemas: [slurm], rights: owner}}""",
     "pacemaker": """\
 pacemaker:
   nodes: [lb1, lb2, web1]
   fencing: {sbd: {watchdog: /dev/watchdog}}
   groups:
     print: {address: 10.0.0.110, service: cups, ports: [631]}""",
+    "shares": """\
+shares:
+  files: {nodes: [lb1, lb2, web1], mount: {path: /srv/files, nodes: [lb1, lb2, web1, web2]}}""",
+    "slurm": """\
+slurm:
+  controllers: [lb1, lb2]
+  partitions: {main: {nodes: [web1, web2], max_time: 2d}}
+  state: files
+  home: files
+  accounting: {database: main}""",
     "kubernetes": """\
 kubernetes:
   version: 1.33.4

@@ -75,6 +75,12 @@ PACKAGES = {
     "share_mounts": ("glusterfs-client",),
     "sites": (PYMYSQL,),
     "sites/files": ("rsync", SOCAT),
+    "slurm": ("munge", "slurm-client"),
+    "slurm/mpi": ("openmpi-bin",),
+    "slurm_compute": ("hpcc", "libopenblas0-serial", "netpipe-openmpi", "slurmd"),
+    "slurm_compute/nvidia": ("libcuda1", "linux-headers-amd64", "nvidia-kernel-dkms", "nvidia-smi"),
+    "slurm_controller": (MARIADB[1], "slurm-wlm-mysql-plugin", "slurmctld", "slurmdbd"),
+    "slurm_controller/rest": ("slurm-wlm-jwt-plugin", "slurmrestd"),
     "ssh_trust": ("openssh-client",),  # on Debian 13, installing the server does not install the client
     "standby": (*MARIADB, PYMYSQL, TIME_ZONES),
     "web/apache": ("apache2",),
@@ -190,7 +196,7 @@ DEBIAN_12 = replace(
     title="Debian 12",
     version_id="12",
     packages={
-        **{name: packages for name, packages in PACKAGES.items() if not name.startswith("kubernetes")},
+        **{name: packages for name, packages in PACKAGES.items() if not name.startswith(("kubernetes", "slurm"))},
         "fencing/agent": ("fence-agents",),
         "fencing/agent:ipmilan": ("fence-agents", "ipmitool"),
         "fencing/sbd": ("fence-agents", SBD),

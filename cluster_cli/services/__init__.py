@@ -27,6 +27,7 @@ from cluster_cli.services.pacemaker.service import PACEMAKER
 from cluster_cli.services.selinux import SELINUX
 from cluster_cli.services.shares.service import SHARES
 from cluster_cli.services.sites.service import SITES
+from cluster_cli.services.slurm.service import SLURM
 from cluster_cli.services.ssh_trust import SSH_TRUST
 from cluster_cli.services.web.service import WEB
 
@@ -55,6 +56,7 @@ SERVICES: tuple[Service, ...] = (
     WEB,
     LOAD_BALANCER,
     KEEPALIVED,
+    SLURM,
     KUBERNETES,
     LOGS,
     MONITORING,

@@ -49,6 +49,7 @@ def ssh_trust_vars(topology: Topology, name: str) -> dict[str, Any]:
         "ssh_trust_key_id": key_id(topology, name),
         "ssh_trust_node_addresses": node_addresses(topology),
         "ssh_trust_operators": bool(topology.access.operators),
+        **({"ssh_trust_users": users} if (users := job_users(topology, name)) else {}),
         "ssh_trust_revoked": revoked_ids(topology),
         "ssh_trust_banner": topology.hardening.enabled,
         **(
@@ -62,6 +63,11 @@ def ssh_trust_vars(topology: Topology, name: str) -> dict[str, Any]:
             else {}
         ),
     }
+
+
+def job_users(topology: Topology, node: str) -> list[str]:
+    """Return the users of Slurm that have an account on a node."""
+    return list(topology.slurm.users) if topology.slurm and node in topology.slurm.nodes else []
 
 
 @cached_per_topology
@@ -129,7 +135,11 @@ def listeners(topology: Topology) -> Iterator[Listener]:
         "management": operator_sources(topology),
         "cluster": all_node_sources(topology),
     }
-    for name, sources, address in sources_by_address(topology, topology.nodes, sources_by_network):
+    rows = list(sources_by_address(topology, topology.nodes, sources_by_network))
+    if topology.slurm:
+        logins = (node for node in topology.slurm.login if node in topology.nodes)
+        rows += sources_by_address(topology, logins, {"service": topology.slurm.login_from, "cluster": ()})
+    for name, sources, address in rows:
         port = topology.nodes[name].ssh.port or topology.ssh.port or SSH_PORT
         allowed: dict[IPAddress | None, Sources] = {address: sources}
         if address and name in ipv6_addresses(topology):

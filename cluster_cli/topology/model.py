@@ -51,6 +51,7 @@ from cluster_cli.topology.repositories import Repository
 from cluster_cli.topology.security import Access, Audit, Certificates, Firewall, Hardening
 from cluster_cli.topology.shares import Share
 from cluster_cli.topology.slo import Slo
+from cluster_cli.topology.slurm import Slurm
 from cluster_cli.topology.web import Web
 
 
@@ -245,8 +246,8 @@ class Topology(Model):
     networks: Networks = Field(
         default_factory=Networks,
         description="Additional networks. `management` is for SSH, statistics and monitoring. `service` is for "
-        "frontends and virtual IPs. Nothing uses `storage` yet. Without additional networks, all traffic uses "
-        "the main network, which the section `network` defines.",
+        "frontends and virtual IPs. `storage` is for DRBD, and `compute` for MPI. Without additional networks, "
+        "all traffic uses the main network, which the section `network` defines.",
     )
     ssh: Ssh = Field(default_factory=Ssh, description="SSH access to the nodes.")
     lab: Lab = Field(default_factory=Lab, description="Settings of lab nodes.")
@@ -271,6 +272,7 @@ class Topology(Model):
     pacemaker: Pacemaker | None = Field(
         default=None, description="Failover of any service with Pacemaker and Corosync, with fencing."
     )
+    slurm: Slurm | None = Field(default=None, description="A compute cluster with Slurm and Open MPI.")
     kubernetes: Kubernetes | None = Field(default=None, description="A Kubernetes cluster, set up by kubeadm.")
     applications: dict[Name, Application] = Field(
         default={}, description="Your own applications that get connection settings from the cluster, by name."

@@ -1,6 +1,6 @@
 """Define separate networks, and the network interfaces of existing machines.
 
-A separate network carries one kind of traffic and is named after that kind: `management`, `service` or `storage`.
+A separate network carries one kind of traffic and is named after that kind, such as `management`.
 `traffic_addresses` in addresses.py returns each node's address for a kind of traffic. If that kind has no separate
 network, the address is on the cluster's main network.
 """
@@ -12,7 +12,7 @@ from pydantic import Field
 from cluster_cli.topology.base import Model
 from cluster_cli.topology.fields import Address, Interface, InterfaceAddress, NodeName, Subnet
 
-SeparateNetworkName = Literal["management", "service", "storage"]
+SeparateNetworkName = Literal["management", "service", "storage", "compute"]
 BondMode = Literal[
     "active-backup", "802.3ad", "balance-alb", "balance-rr", "balance-tlb", "balance-xor", "broadcast"
 ]
@@ -40,8 +40,9 @@ class Networks(Model):
     service: SeparateNetwork | None = Field(
         default=None, description="Network for clients: frontends, virtual IPs, and VRRP between load balancers."
     )
-    storage: SeparateNetwork | None = Field(
-        default=None, description="Network that is reserved for storage traffic. No service uses it yet."
+    storage: SeparateNetwork | None = Field(default=None, description="Network for the replication of DRBD.")
+    compute: SeparateNetwork | None = Field(
+        default=None, description="Network for MPI between compute nodes, such as IP over InfiniBand."
     )
 
 
@@ -51,6 +52,7 @@ class Addresses(Model):
     management: Address | None = Field(default=None, description="Address on the management network.")
     service: Address | None = Field(default=None, description="Address on the service network.")
     storage: Address | None = Field(default=None, description="Address on the storage network.")
+    compute: Address | None = Field(default=None, description="Address on the compute network.")
 
 
 class NodeInterface(Model):

@@ -129,6 +129,8 @@ def application_sources(topology: Topology, path: FieldPath) -> Sources:
         return ()
     users = (row for row in topology.applications.values() if path[1] in getattr(row, str(path[0])))
     nodes = tuple(node for row in users for node in row.nodes)
+    if topology.slurm and path[:2] == ("databases", topology.slurm.accounting.database):
+        nodes += topology.slurm.controllers
     return tuple(dict.fromkeys((*node_sources(topology, nodes), *node_sources(topology, nodes, "service"))))
 
 

@@ -20,7 +20,7 @@ from cluster_cli.topology.model import Topology
 
 # If a virtual IP is outside all networks, it is advertised in the first of these networks that the topology has.
 # The service network comes first, because clients use it.
-NETWORK_NAMES: tuple[NetworkName, ...] = ("service", "cluster", "storage", "management")
+NETWORK_NAMES: tuple[NetworkName, ...] = ("service", "cluster", "storage", "compute", "management")
 
 
 @dataclass(frozen=True)

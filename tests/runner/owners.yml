@@ -91,6 +91,8 @@ e2e/share_sites: [shares, cluster_node/sites/shares/*]
 e2e/shares: [shares, glusterfs, nfs_ganesha, share_mounts]
 e2e/shop: [inventories/shop/*, applications, application_settings, web]
 e2e/sites: *sites
+e2e/slurm: &slurm [slurm, slurm_controller, slurm_compute, cluster_cli/*/slurm*, cluster_cli/operations/bench/compute.py]
+e2e/slurm_machines: *slurm
 e2e/small: [access, ssh_trust, audit, logs, firewall, cluster_cli/security/access/*, cluster_cli/operations/logs/*]
 e2e/standby: [standby, spare]
 e2e/stopped_lab: [cluster_cli/providers/*]

@@ -32,7 +32,8 @@ TESTED_IN_SCENARIO = {  # roles that are tested in another role's Molecule scena
 NEEDS_OWN_KERNEL = ("lvs", "lvs_server")  # containers cannot run them; tests/e2e/test_lvs.py applies them
 # These roles need a lab that can fence, so the conformance suite and the drills test them.
 NEEDS_FENCING = ("corosync", "drbd", "fencing", "pacemaker", "quorum_device")
-NEEDS_CONTAINERS = ("kubernetes",)  # molecule's nodes cannot run them; the conformance suite applies the role
+# Molecule's nodes cannot create cgroups, so the conformance suite applies these roles.
+NEEDS_CONTAINERS = ("kubernetes", "slurm", "slurm_compute", "slurm_controller")
 NEEDS_ANOTHER_SYSTEM = ("selinux",)  # no Debian node has these roles; tests/e2e/test_host_systems.py applies them
 
 

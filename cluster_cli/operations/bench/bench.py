@@ -34,6 +34,7 @@ class BenchRequest:
     path: str = "/"
     only_load: bool = False
     clients_on: str | None = None
+    size: int | None = None
     force: bool = False
     yes: bool = False
 

@@ -30,6 +30,11 @@ def to_html(document: Row) -> str:
     )
 
 
+def compute_html(document: Row) -> str:
+    """Return the HTML page for a measurement of compute nodes."""
+    return template_environment().get_template("compute_bench.html.j2").render(report=document)
+
+
 def scale(latencies: Iterable[float]) -> Scale:
     """Return the exponents of the two powers of ten that enclose all latencies.
 

@@ -1,4 +1,4 @@
-"""List what `cluster bench` can measure: HTTP frontends, web servers without a load balancer, and databases."""
+"""List what `cluster bench` can measure: HTTP frontends, web servers without a load balancer, databases, Slurm."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -16,6 +16,7 @@ from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
 DATABASE_PREFIX = "database/"  # starts the name of a database target; `cluster drill` uses the same prefix
+COMPUTE = "slurm"  # the target for all compute nodes; that of a partition is slurm/NAME
 
 
 @dataclass(frozen=True)
@@ -30,6 +31,7 @@ class Target:
         balancer: The load balancer in front of the target, or "" if there is none.
         frontend: The frontend of that load balancer.
         impossible: The reason why the target cannot be measured, or "" if it can.
+        computes: Whether the nodes are compute nodes, which are measured by jobs.
     """
 
     name: str
@@ -39,6 +41,7 @@ class Target:
     balancer: str = ""
     frontend: str = ""
     impossible: str = ""
+    computes: bool = False
 
     @property
     def database(self) -> str:
@@ -57,7 +60,7 @@ def list_targets(workspace: Workspace) -> tuple[Target, ...]:
     for endpoint in endpoints(topology, workspace.inventory):
         if not endpoint.tls_only:
             by_name.setdefault(endpoint.name, endpoint_target(topology, endpoint))
-    return (*by_name.values(), *database_targets(topology))
+    return (*by_name.values(), *database_targets(topology), *compute_targets(topology))
 
 
 def endpoint_target(topology: Topology, endpoint: Endpoint) -> Target:
@@ -106,6 +109,14 @@ def database_targets(topology: Topology) -> Iterator[Target]:
             balancer=through,
             frontend=f"{name}-write" if through else "",
         )
+
+
+def compute_targets(topology: Topology) -> Iterator[Target]:
+    """Yield a target for all compute nodes, and one for each partition if there are several."""
+    if slurm := topology.slurm:
+        yield Target(COMPUTE, "all compute nodes", slurm.compute_nodes, computes=True)
+        for name, partition in slurm.partitions.items() if len(slurm.partitions) > 1 else ():
+            yield Target(f"{COMPUTE}/{name}", f"the nodes of partition {name}", partition.nodes, computes=True)
 
 
 def find_target(all_targets: Sequence[Target], name: str) -> Target:

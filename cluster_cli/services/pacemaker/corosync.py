@@ -15,7 +15,7 @@ KEY = "corosync_key"
 FIRST_PORT, DEVICE_PORT = 5405, 5403
 DEVICE_NAME = "quorum-device"  # the name of its certificate, and in its certificate
 # A running Corosync cannot renumber its links, so each network has a fixed number.
-LINK_NUMBERS: dict[NetworkName, int] = {"cluster": 0, "management": 1, "storage": 2, "service": 3}
+LINK_NUMBERS: dict[NetworkName, int] = {"cluster": 0, "management": 1, "storage": 2, "service": 3, "compute": 4}
 MAX_NODE_ID = 65535
 
 

@@ -14,7 +14,8 @@ network:
 # networks:
 #   management: {subnet: 10.0.1.0/24} # for SSH, Ansible and the statistics pages
 #   service: {subnet: 10.0.2.0/24} # for clients: frontends and virtual IPs are only on this network
-#   storage: # reserved; no service uses it yet
+#   compute: {subnet: 10.0.4.0/24} # for MPI
+#   storage: # for DRBD
 #     subnet: 10.0.3.0/24
 #     nodes: [db1, db2] # default: in a lab all nodes, otherwise the nodes with an address in this subnet
 
@@ -78,7 +79,7 @@ nodes:
     site: rack-a
     # release: sid # Debian release of this node; default: as in `lab` or `system`
     # ipv6_address: 2001:db8::41
-    # addresses: {management: 10.0.1.41, storage: 10.0.3.41} # in the additional networks; automatic in a lab
+    # addresses: {management: 10.0.1.41, storage: 10.0.3.41, compute: 10.0.4.41} # in the additional networks; automatic in a lab
     # take_over: true # lets `cluster` take over interfaces from ifupdown, NetworkManager or netplan
     # interfaces: # only for an existing machine; interfaces that are not listed stay as they are
     #   bond0: {bond: [eno1, eno2], mode: 802.3ad, network: cluster} # has the node's address in the cluster network
@@ -349,6 +350,29 @@ coordination: # small stores for locks, leader elections and configuration
 #     location: [{resource: files, node: app1, score: 50}]
 #     colocation: [{resource: files, with_resource: queue, with_role: Promoted}]
 #     order: [{first: queue, first_action: promote, then: files, then_action: start, kind: Mandatory}]
+
+# slurm: # needs Debian 13; `cluster init --template slurm` has a lab
+#   controllers: [ctl1, ctl2]
+#   login: [login]
+#   login_from: [192.0.2.0/24] # the users' networks, for SSH
+#   partitions: # the first is the default
+#     main: {nodes: [compute1, compute2], max_time: 2d, options: PriorityTier=2}
+#   state: state # a share that the controllers mount
+#   home: home # a share that login and compute nodes mount
+#   accounting: {database: main, account: slurm}
+#   rest: {through: edge, port: 6821}
+#   users:
+#     researcher: {uid: 20001, keys: []}
+#   gpu_driver: false # if true, NVIDIA cards get Debian's driver, with a reboot
+#   health_checks: {scratch: mountpoint /scratch}
+#   health_interval: 30s
+#   takeover_after: 10s
+#   node_timeout: 1m
+#   drain_timeout: 1d
+#   config: | # your own lines for slurm.conf
+#     DefMemPerCPU=2048
+#   mpi_config: |
+#     btl_tcp_links=2
 
 # kubernetes: # needs Debian 13; `cluster init --template kubernetes` has a lab
 #   version: 1.33.4

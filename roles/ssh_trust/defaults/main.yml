@@ -18,6 +18,8 @@ ssh_trust_key_id: "{{ ssh_trust_user }} of {{ inventory_hostname }}"
 ssh_trust_node_addresses: []
 # Whether operators can log in. They are the members of the group cluster-operators, which the role `access` manages.
 ssh_trust_operators: false
+# Accounts that log in only with the keys in /etc/ssh/cluster_users, which the role `slurm` writes.
+ssh_trust_users: []
 # IDs of revoked certificates, and fingerprints (SHA256:...) of revoked keys.
 ssh_trust_revoked: []
 # Settings of the SSH server. A jump host needs TCP forwarding: 'local' or 'yes'.

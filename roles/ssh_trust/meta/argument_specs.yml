@@ -55,6 +55,10 @@ argument_specs:
       ssh_trust_operators:
         type: bool
         description: Whether operators can log in. They are the members of the group cluster-operators, which the role access manages.
+      ssh_trust_users:
+        type: list
+        elements: str
+        description: Accounts that log in only with the keys in /etc/ssh/cluster_users.
       ssh_trust_revoked:
         type: list
         elements: str

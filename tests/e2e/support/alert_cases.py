@@ -16,6 +16,7 @@ from cluster_cli.services.monitoring.alerts import rule_groups
 from cluster_cli.services.pacemaker.drbd.declarations import alerts as drbd_alerts
 from cluster_cli.services.pacemaker.service import PACEMAKER
 from cluster_cli.services.sites.service import SITES
+from cluster_cli.services.slurm.service import SLURM
 from cluster_cli.topology.model import Topology
 
 from .command import CHECKOUT
@@ -534,6 +535,11 @@ CASES: tuple[Case, ...] = (
         {API_SERVER.format("n1"): constant(0), API_SERVER.format("n2"): constant(1)},
         {},
     ),
+    Case("SlurmUnavailable", *single_series("cluster_slurm_accepts_jobs", 0, 1)),
+    Case("SlurmControllerDown", *single_series("cluster_slurm_controller_up", 0, 1, instance="n1")),
+    Case("SlurmAccountingDown", *single_series("cluster_slurm_accounting_up", 0, 1)),
+    Case("SlurmNodeOut", *single_series("cluster_slurm_node_faulty", 1, 0, node="n4")),
+    Case("SlurmGpuFault", *single_series("cluster_slurm_gpu_well", 0, 1, instance="n4", gpu="1")),
     Case("KubernetesDnsDown", *single_series("cluster_kubernetes_dns_pods", 0, 1)),
     Case(
         "KubernetesServerDown", *single_series("cluster_kubernetes_server_up", 0, 1, instance="n1", server="etcd")
@@ -757,6 +763,8 @@ def all_groups() -> list[dict[str, Any]]:
     site_rules += [alert.as_rule() for alert in PACEMAKER.alerts(failover, failover.monitoring)]
     kubernetes = parse(FAILOVER.with_name("kubernetes.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in KUBERNETES.alerts(kubernetes, failover.monitoring)]
+    slurm = parse(FAILOVER.with_name("slurm.yml").read_text(encoding="utf-8"))
+    site_rules += [alert.as_rule() for alert in SLURM.alerts(slurm, failover.monitoring)]
     replicated = parse(FAILOVER.with_name("drbd.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in drbd_alerts(replicated, failover.monitoring)]
     site_rules += [alert.as_rule() for alert in lvs_alerts(parse(LVS.read_text(encoding="utf-8")), urgent=30)]

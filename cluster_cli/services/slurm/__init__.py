@@ -1,0 +1,1 @@
+"""Slurm, with Open MPI and GPUs."""

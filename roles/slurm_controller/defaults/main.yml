@@ -1,0 +1,3 @@
+---
+slurm_controller_is_first: true
+slurm_controller_rest: ""

@@ -1,0 +1,14 @@
+---
+argument_specs:
+  main:
+    short_description: Run the controller, the accounting and the REST API of Slurm
+    options:
+      slurm_controller_hosts: {type: list, elements: str, required: true, description: Host names of one or two controllers.}
+      slurm_controller_state: {type: str, required: true, description: The directory with the state. Its parent is a mount point.}
+      slurm_controller_database:
+        type: dict
+        required: true
+        description: The host, port, schema and account of the accounting, and the name of the secret with the password.
+      slurm_controller_nodes: {type: list, elements: str, required: true, description: The compute nodes. Others are deleted.}
+      slurm_controller_is_first: {type: bool, description: Whether this node is the first of them.}
+      slurm_controller_rest: {type: str, description: Address and port of the REST API; empty for none.}
