@@ -72,6 +72,9 @@
 - name: Set up virtual IPs
   ansible.builtin.import_playbook: keepalived.yml
 
+- name: Set up Hadoop
+  ansible.builtin.import_playbook: hadoop.yml
+
 - name: Set up Kubernetes
   ansible.builtin.import_playbook: kubernetes.yml
 

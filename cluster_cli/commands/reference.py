@@ -97,6 +97,17 @@ pacemaker:
   fencing: {sbd: {watchdog: /dev/watchdog}}
   groups:
     print: {address: 10.0.0.110, service: cups, ports: [631]}""",
+    "hadoop": f"""\
+coordination:
+  keeper: {{engine: zookeeper, nodes: [lb1, lb2, web1], accounts: {{hadoop: {{prefixes: [/hadoop/]}}}}}}
+hadoop:
+  namenodes: [lb1, lb2]
+  journalnodes: [lb1, lb2, web1]
+  datanodes: [web1, web2]
+  replication: 2
+  coordination: keeper
+  source: https://downloads.example.com/hadoop-3.5.0.tar.gz
+  checksum: {"ee26b0dd" * 16}""",
     "kubernetes": """\
 kubernetes:
   version: 1.33.4

@@ -46,6 +46,7 @@ PACKAGES = {
     "garbd": ("galera-arbitrator-4",),
     "glusterfs": ("glusterfs-server",),
     "grafana": ("grafana",),
+    "hadoop": ("default-jre-headless", "procps"),
     "group_replication": (*MYSQL, TIME_ZONES),
     "haproxy": (AUTHORITIES, "haproxy", SOCAT),
     "hardening": ("libpam-passwdqc", UPDATES),  # passwdqc rejects weak passwords

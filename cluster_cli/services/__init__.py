@@ -13,6 +13,7 @@ from cluster_cli.services.database.service import DATABASE
 from cluster_cli.services.database.standby import STANDBY
 from cluster_cli.services.distance import DISTANCE
 from cluster_cli.services.firewall.service import FIREWALL
+from cluster_cli.services.hadoop.service import HADOOP
 from cluster_cli.services.hardening.service import HARDENING
 from cluster_cli.services.keepalived import KEEPALIVED
 from cluster_cli.services.kubernetes.service import KUBERNETES
@@ -55,6 +56,7 @@ SERVICES: tuple[Service, ...] = (
     WEB,
     LOAD_BALANCER,
     KEEPALIVED,
+    HADOOP,
     KUBERNETES,
     LOGS,
     MONITORING,

@@ -38,6 +38,10 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
     if isinstance(settings, Opentofu) and not exists(resolve_path(path, settings.module), folder=True):
         message, hint = f"there is no directory {settings.module}", "specify the directory of your module"
         yield Problem((topology.traits.section, "module"), message, hint)
+    if (archive := topology.hadoop and topology.hadoop.local_source) and not exists(
+        resolve_path(path, archive), folder=False
+    ):
+        yield Problem(("hadoop", "source"), f"there is no file {archive}", "specify Apache's binary archive")
     yield from site_hook_problems(topology, path)
     yield from repository_key_problems(topology, path)
     yield from error_page_problems(topology, path)

@@ -38,6 +38,7 @@ from cluster_cli.topology.fields import (
     Timezone,
     UserName,
 )
+from cluster_cli.topology.hadoop import Hadoop
 from cluster_cli.topology.kubernetes import Kubernetes
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.logs import Logs
@@ -271,6 +272,7 @@ class Topology(Model):
     pacemaker: Pacemaker | None = Field(
         default=None, description="Failover of any service with Pacemaker and Corosync, with fencing."
     )
+    hadoop: Hadoop | None = Field(default=None, description="HDFS and YARN, with automatic failover.")
     kubernetes: Kubernetes | None = Field(default=None, description="A Kubernetes cluster, set up by kubeadm.")
     applications: dict[Name, Application] = Field(
         default={}, description="Your own applications that get connection settings from the cluster, by name."

@@ -108,6 +108,18 @@ class ShareData(Data):
         return self.stack.on(node, f"cat /var/lib/cluster-shares/{self.name}/brick/shop/test")
 
 
+class HadoopData(Data):
+    """The value is the name of a directory, so that it is a part of the metadata."""
+
+    def write(self, value: str) -> None:
+        hdfs = "/usr/local/bin/hdfs dfs"
+        self.stack.on(self.members.nodes[0], f"{hdfs} -rm -r -f /shop && {hdfs} -mkdir -p /shop/{value}", 300)
+
+    def read(self, node: str) -> str:
+        """A standby answers no client, so this reads through the active NameNode."""
+        return self.stack.on(node, "/usr/local/bin/hdfs dfs -ls /shop", 300)
+
+
 class KubernetesData(Data):
     def write(self, value: str) -> None:
         self.kubectl(self.members.nodes[0], f"annotate --overwrite namespace/default shop={value}")
@@ -128,5 +140,6 @@ DATA: dict[str, type[Data]] = {  # by the name of the service
     "caches": CacheData,
     "coordination": CoordinationData,
     "shares": ShareData,
+    "hadoop": HadoopData,
     "kubernetes": KubernetesData,
 }

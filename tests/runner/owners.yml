@@ -54,6 +54,7 @@ e2e/first: [keepalived, virtual_ips, haproxy, cluster_cli/operations/plan*, clus
 e2e/first_release: &takeover
   [managed_files, service_config, cluster_cli/runs/node_state/*, cluster_node/sent/state.py, cluster_cli/security/*]
 e2e/full_template: [cluster_cli/templates/topologies/full.yml]
+e2e/hadoop: [hadoop]
 e2e/host_systems: [ssh_trust, access, login_files, audit, selinux, roles/logs/*launcher*]
 e2e/killed_drills: *drills
 e2e/listed_machines: [cluster_cli/operations/machine_lists/*]

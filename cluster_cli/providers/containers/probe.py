@@ -30,6 +30,7 @@ def run_checks(engine_name: str) -> list[Check]:
         _check_builder(),
         _check_guests(),
         _check_controllers(),
+        _check_maven(),
         _check_fetcher(),
     ]
 
@@ -106,6 +107,12 @@ def _check_controllers() -> Check:
     return Check(
         PROGRAM, "warn", "missing; needed only for a lab with Pacemaker", install_hint(CONTROLLER_PACKAGE)
     )
+
+
+def _check_maven() -> Check:
+    if host.program_path("mvn"):
+        return Check("mvn", "ok", "fetches the servers of Hadoop")
+    return Check("mvn", "warn", "missing; needed only for a lab with Hadoop", install_hint("maven"))
 
 
 def _check_fetcher() -> Check:

@@ -350,6 +350,28 @@ coordination: # small stores for locks, leader elections and configuration
 #     colocation: [{resource: files, with_resource: queue, with_role: Promoted}]
 #     order: [{first: queue, first_action: promote, then: files, then_action: start, kind: Mandatory}]
 
+# hadoop: # without Kerberos; `cluster init --template hadoop` has a lab
+#   namenodes: [master1, master2]
+#   journalnodes: [master1, master2, login]
+#   datanodes: [worker1, worker2, worker3] # a node's `site` is its rack
+#   clients: [login]
+#   coordination: keeper # a ZooKeeper service with `accounts: {hadoop: {prefixes: [/hadoop/]}}`
+#   yarn:
+#     resourcemanagers: [master1, master2]
+#     nodemanagers: [worker1, worker2, worker3]
+#     memory: 24g # default: 80 %
+#     cores: 8 # default: all
+#   replication: 3
+#   directories: [/srv/disk1/hdfs, /srv/disk2/hdfs]
+#   dead_after: 10m # then a silent DataNode's blocks are copied again
+#   namenode_memory: 2g
+#   server_memory: 1g
+#   version: 3.5.0
+#   source: downloads/hadoop-3.5.0.tar.gz # or a URL; a lab needs none
+#   checksum: SHA512_OF_THE_ARCHIVE
+#   settings: {dfs.blocksize: 256m}
+#   backup: true # of the metadata
+
 # kubernetes: # needs Debian 13; `cluster init --template kubernetes` has a lab
 #   version: 1.33.4
 #   control_plane: [cp1, cp2, cp3]

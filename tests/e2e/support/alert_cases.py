@@ -10,6 +10,7 @@ from typing import Any
 
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
+from cluster_cli.services.hadoop.service import HADOOP
 from cluster_cli.services.kubernetes.service import KUBERNETES
 from cluster_cli.services.load_balancer.lvs.alerts import lvs_alerts
 from cluster_cli.services.monitoring.alerts import rule_groups
@@ -529,6 +530,28 @@ CASES: tuple[Case, ...] = (
     ),
     Case("PacemakerQuorumDeviceLost", *single_series("cluster_pacemaker_quorum_device_up", 0, 1, instance="n1")),
     Case(
+        "HadoopNoActiveServer",
+        {
+            'cluster_hadoop_active{server="namenode"}': constant(0),
+            'cluster_hadoop_active{server="resourcemanager"}': constant(1),
+        },
+        {
+            'cluster_hadoop_active{server="namenode"}': constant(1),
+            'cluster_hadoop_active{server="resourcemanager"}': constant(1),
+        },
+        {"server": "namenode"},
+    ),
+    Case("HadoopServerDown", *single_series("cluster_hadoop_server_up", 0, 1, node="w1", server="datanode")),
+    Case("HdfsSafeMode", *single_series("cluster_hadoop_safe_mode", 1, 0)),
+    Case("HdfsBlocksMissing", *single_series("cluster_hadoop_missing_blocks", 2, 0)),
+    Case("HdfsCopiesLacking", *single_series("cluster_hadoop_blocks_lacking_copies", 2, 0)),
+    Case(
+        "HdfsFilling",
+        {"cluster_hadoop_used_bytes": constant(90), "cluster_hadoop_free_bytes": constant(10)},
+        {"cluster_hadoop_used_bytes": constant(50), "cluster_hadoop_free_bytes": constant(50)},
+        {},
+    ),
+    Case(
         "KubernetesApiDown",
         {API_SERVER.format("n1"): constant(0), API_SERVER.format("n2"): constant(0)},
         {API_SERVER.format("n1"): constant(0), API_SERVER.format("n2"): constant(1)},
@@ -755,6 +778,8 @@ def all_groups() -> list[dict[str, Any]]:
     failover = parse(FAILOVER.read_text(encoding="utf-8"))
     assert failover.monitoring
     site_rules += [alert.as_rule() for alert in PACEMAKER.alerts(failover, failover.monitoring)]
+    hadoop = parse(FAILOVER.with_name("hadoop.yml").read_text(encoding="utf-8"))
+    site_rules += [alert.as_rule() for alert in HADOOP.alerts(hadoop, failover.monitoring)]
     kubernetes = parse(FAILOVER.with_name("kubernetes.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in KUBERNETES.alerts(kubernetes, failover.monitoring)]
     replicated = parse(FAILOVER.with_name("drbd.yml").read_text(encoding="utf-8"))

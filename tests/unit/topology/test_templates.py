@@ -14,6 +14,7 @@ def test_the_templates_are_listed() -> None:
     assert templates.template_names() == [
         "drbd",
         "full",
+        "hadoop",
         "kubernetes",
         "lab",
         "lvs",

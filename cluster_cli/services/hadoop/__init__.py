@@ -1,0 +1,1 @@
+"""Run Hadoop: HDFS with two NameNodes, and YARN with two ResourceManagers."""

@@ -1,0 +1,44 @@
+# HDFS with two NameNodes, and YARN with two ResourceManagers. The lab fetches Hadoop with Maven (`mvn`).
+# Run `cluster up`, then `cluster ssh login -- hdfs dfs -ls /`, or try `cluster drill hadoop/namenodes/node-killed`.
+# There is no Kerberos: whoever can log in to one of these nodes can act as any user of Hadoop.
+name: {name}
+provider: podman # for your own machines: `existing`, with each node's address, `hadoop.source` and `hadoop.checksum`
+
+network:
+  subnet: "{net}.0/24"
+
+nodes: # a site is a rack for HDFS
+  master1: {site: north}
+  master2: {site: south}
+  login: {site: west}
+  worker1: {site: north}
+  worker2: {site: south}
+  worker3: {site: west}
+
+coordination:
+  keeper:
+    engine: zookeeper
+    nodes: [master1, master2, login]
+    memory: 256m
+    accounts: {hadoop: {prefixes: [/hadoop/]}}
+
+hadoop:
+  namenodes: ["master[1:2]"]
+  journalnodes: [master1, master2, login]
+  datanodes: ["worker[1:3]"]
+  clients: [login]
+  coordination: keeper
+  yarn:
+    resourcemanagers: ["master[1:2]"]
+    nodemanagers: ["worker[1:3]"]
+    memory: 2g # by default, a NodeManager offers most of its machine
+  # The remaining values suit a lab. Leave them out on real machines.
+  replication: 2
+  dead_after: 1m
+  namenode_memory: 256m
+  server_memory: 256m
+  settings:
+    yarn.app.mapreduce.am.resource.mb: 512
+    yarn.app.mapreduce.am.command-opts: -Xmx256m
+    mapreduce.map.memory.mb: 512
+    mapreduce.reduce.memory.mb: 512

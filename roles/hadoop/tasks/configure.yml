@@ -1,0 +1,36 @@
+---
+- name: Create the accounts of the servers
+  ansible.builtin.user:
+    name: "{{ item }}"
+    system: true
+    home: /var/lib/cluster-hadoop
+    create_home: false
+    shell: /usr/sbin/nologin
+  loop: "{{ hadoop_servers | map('extract', __hadoop_accounts) | unique }}"
+
+# The directory `.cluster` tells later runs that the blocks beside it are no foreign data.
+- name: Create the parents of the data
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: directory
+    mode: '0755'
+  loop: >-
+    {{ (['/var/lib/cluster-hadoop'] if hadoop_servers else [])
+       + (hadoop_directories | map('regex_replace', '$', '/.cluster') | list if 'datanode' in hadoop_servers else []) }}
+
+- name: Give HDFS its directories
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: directory
+    owner: hdfs
+    group: hdfs
+    mode: '0700'
+  loop: >-
+    {{ ([__hadoop_metadata] if hadoop_servers | intersect(['namenode', 'journalnode']) else [])
+       + (hadoop_directories if 'datanode' in hadoop_servers else []) }}
+
+- name: Write the configuration, the units and the programs
+  cluster.core.managed_files:
+    files: >-
+      {{ (lookup('cluster.core.template', 'files.json.j2') | from_json) + (__hadoop_reporter_units if __hadoop_reports else [])
+         + lookup('cluster.core.program', 'hadoop.main', path=__hadoop_program) }}
