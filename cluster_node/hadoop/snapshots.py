@@ -111,7 +111,7 @@ def prove(folder: str) -> dict[str, int]:
     java = ("env", f"HADOOP_CONF_DIR={folder}", *java)  # it must not find the real JournalNodes
     options = (f"-Ddfs.namenode.name.dir=file://{folder}", "-Dfs.defaultFS=hdfs://localhost:1", "-recover")
     run(*java, "org.apache.hadoop.hdfs.server.namenode.NameNode", *options, stdin=ANSWERS)
-    image = max(Path(folder, "current").glob("fsimage_*[0-9]"))
+    image = max(Path(folder, "current").glob("fsimage_" + "[0-9]" * 19))
     viewer = "org.apache.hadoop.hdfs.tools.offlineImageViewer.OfflineImageViewerPB"
     run(*java, viewer, "-p", "Delimited", "-i", str(image), "-o", f"{folder}/listing")
     missing, entries = {*about["names"]}, -1  # the first line has the titles

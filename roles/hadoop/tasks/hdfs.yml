@@ -27,7 +27,9 @@
         arguments: [format]
       changed_when: true # it runs only for a new cluster
       register: __hadoop_format
-      when: __hadoop_disks.results | map(attribute='stdout', default='{"has_data":true}') | map('from_json') | selectattr('has_data') | length == 0
+      when: >-
+        __hadoop_disks.results | map(attribute='stdout', default='{"has_data":true}')
+        | map('from_json') | selectattr('has_data') | length == 0
 
 - name: Run the NameNode, but do not restart the active one yet
   cluster.core.service_config:

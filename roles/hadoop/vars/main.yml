@@ -12,7 +12,8 @@ __hadoop_small_options: -XX:+UseSerialGC -XX:TieredStopAtLevel=1 # commands and 
 __hadoop_seconds: 300 # for a start, or without progress
 __hadoop_state: "{{ __hadoop_found.stdout | from_json }}"
 __hadoop_lacks_metadata: "{{ 'namenode' in hadoop_servers and not __hadoop_state.has_metadata }}"
-__hadoop_reports: "{{ hadoop_metrics_seconds > 0 and hadoop_servers | intersect(['namenode', 'journalnode', 'resourcemanager']) | length > 0 }}"
+__hadoop_reports: >-
+  {{ hadoop_metrics_seconds > 0 and hadoop_servers | intersect(['namenode', 'journalnode', 'resourcemanager']) | length > 0 }}
 __hadoop_reporter_units: >-
   {{ lookup('cluster.core.template', 'reporter.conf.j2') | cluster.core.metrics_units('cluster-hadoop-metrics', hadoop_metrics_seconds) }}
 
