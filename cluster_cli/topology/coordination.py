@@ -2,11 +2,11 @@
 
 from typing import Annotated, Literal
 
-from pydantic import Field
+from pydantic import Field, PlainSerializer
 
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.databases import AccountName
-from cluster_cli.topology.fields import NodeName, Size, TextFormat
+from cluster_cli.topology.fields import MINUTE, DurationRange, NodeName, Size, TextFormat, duration_text
 
 KeyPrefix = Annotated[str, TextFormat(r"/[A-Za-z0-9_./-]*", "a key prefix", "such as /shop/")]
 
@@ -48,6 +48,16 @@ class Coordination(Model):
         default="512m",
         description="Java heap size of each server. All data must fit into half of the heap. Only for engine "
         "`zookeeper`.",
+    )
+    open_prefixes: tuple[KeyPrefix, ...] = Field(
+        default=(),
+        description="Prefixes that all members and clients can use with their certificate alone, for software "
+        "that cannot log in. Only for engine `zookeeper`.",
+    )
+    max_session: Annotated[int, DurationRange("4s", "10m"), PlainSerializer(duration_text)] = Field(
+        default=MINUTE,
+        description="Longest session timeout that a client gets. A silent client keeps its locks for that long. "
+        "Only for engine `zookeeper`.",
     )
     backup: bool = Field(
         default=False,

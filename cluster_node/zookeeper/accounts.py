@@ -38,6 +38,8 @@ def plan_changes(client: Client, settings: Mapping[str, Any]) -> Iterator[Change
     """Yield the changes to keys and ACLs, and then the change to the list of managed keys."""
     root_acl = {owner_entry(ROOT, settings["password"])}
     desired = desired_acls(settings["accounts"])
+    for prefix in settings.get("open_prefixes", ()):
+        desired.setdefault(prefix.rstrip("/") or "/", set()).add(AclEntry(ALL, "world", "anyone"))
     recorded = read_value(client, MANAGED_KEYS_PATH)
     for key in sorted({*desired, *json.loads(recorded or "[]")}):
         for parent in parent_keys(key):

@@ -108,6 +108,10 @@ def check_supported_settings(topology: Topology) -> Iterator[Problem]:
                     message,
                     f"set `{ENGINES[service.engine].exclusive_setting}` instead",
                 )
+        for field in ("open_prefixes", "max_session") if service.engine != "zookeeper" else ():
+            if field in service.model_fields_set:
+                message = f"{service.engine} does not support `{field}`"
+                yield Problem(("coordination", name, field), message, "remove it, or set `engine: zookeeper`")
         for account, row in service.accounts.items():
             if service.engine == "zookeeper" and row.rights == "read":
                 message = (

@@ -27,4 +27,6 @@ def zookeeper_vars(topology: Topology, name: str, service: Coordination, node: s
         "zookeeper_metrics_seconds": topology.monitoring.interval // SECOND if topology.monitoring else 0,
         "zookeeper_root_secret": password_name(name, ROOT_ACCOUNT),
         "zookeeper_accounts": account_rows(name, service),
+        "zookeeper_open_prefixes": list(service.open_prefixes),
+        "zookeeper_max_session_milliseconds": service.max_session,
     }

@@ -17,3 +17,7 @@ zookeeper_metrics_seconds: 0
 zookeeper_root_secret: zookeeper_root
 # Accounts of applications, for example [{name: shop, secret: shop_password, prefixes: [/shop/]}].
 zookeeper_accounts: []
+# Paths that every client with a certificate can use without a password, for example [/spark/].
+zookeeper_open_prefixes: []
+# The longest session timeout that a client gets.
+zookeeper_max_session_milliseconds: 60000

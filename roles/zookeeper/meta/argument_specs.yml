@@ -38,6 +38,13 @@ argument_specs:
       zookeeper_root_secret:
         type: str
         description: Name of the secret with the password of the account C(root), which has all permissions.
+      zookeeper_open_prefixes:
+        type: list
+        elements: str
+        description: Paths of the znodes on which every client with a certificate gets all permissions, without a password.
+      zookeeper_max_session_milliseconds:
+        type: int
+        description: The longest session timeout that a client gets.
       zookeeper_accounts:
         type: list
         elements: dict

@@ -62,3 +62,13 @@ def test_an_account_owns_its_keys_until_it_is_removed() -> None:
 def test_a_password_is_hashed_as_zookeeper_does() -> None:
     """This is the example from ZooKeeper's DigestAuthenticationProvider."""
     assert identity("super", "test") == "super:D/InIHSb7yEEbrWz8b9l71RjZJU="
+
+
+def test_an_open_prefix_needs_no_account_until_it_is_removed() -> None:
+    cluster, settings = Cluster(), {"password": "r", "accounts": [], "open_prefixes": ["/spark/"]}
+    for _, action in plan_changes(cluster, settings):  # type: ignore[arg-type]
+        action()
+    assert {right.account for right in cluster.rights("/spark")} == {"anyone"}
+    assert cluster.rights("/") == {EVERYONE_READS}
+    apply(cluster)
+    assert {right.account for right in cluster.rights("/spark")} == {identity("root", "r")}
