@@ -75,6 +75,9 @@
 - name: Set up Kubernetes
   ansible.builtin.import_playbook: kubernetes.yml
 
+- name: Set up Spark
+  ansible.builtin.import_playbook: spark.yml
+
 - name: Collect logs
   ansible.builtin.import_playbook: logs.yml
 

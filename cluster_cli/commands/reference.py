@@ -105,6 +105,13 @@ kubernetes:
   through: edge
   ingress: {port: 8080, tls_port: 4443}
   sources: {programs: https://downloads.example.com/kubernetes}""",
+    "spark": """\
+spark:
+  masters: [lb1]
+  workers: [web1, web2]
+  clients: [lb2]
+  source: https://downloads.example.com/spark-4.3.0-bin-hadoop3.tgz
+  checksum: 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08""",
     "applications": """\
 applications:
   shop: {nodes: [web1, web2], user: www-data, databases: {main: shop}, secrets: [session_key]}""",

@@ -75,6 +75,7 @@ PACKAGES = {
     "share_mounts": ("glusterfs-client",),
     "sites": (PYMYSQL,),
     "sites/files": ("rsync", SOCAT),
+    "spark": ("default-jre-headless", OPENSSL, "procps"),
     "ssh_trust": ("openssh-client",),  # on Debian 13, installing the server does not install the client
     "standby": (*MARIADB, PYMYSQL, TIME_ZONES),
     "web/apache": ("apache2",),
@@ -190,7 +191,7 @@ DEBIAN_12 = replace(
     title="Debian 12",
     version_id="12",
     packages={
-        **{name: packages for name, packages in PACKAGES.items() if not name.startswith("kubernetes")},
+        **{name: packages for name, packages in PACKAGES.items() if not name.startswith(("kubernetes", "spark"))},
         "fencing/agent": ("fence-agents",),
         "fencing/agent:ipmilan": ("fence-agents", "ipmitool"),
         "fencing/sbd": ("fence-agents", SBD),

@@ -27,6 +27,7 @@ from cluster_cli.services.pacemaker.service import PACEMAKER
 from cluster_cli.services.selinux import SELINUX
 from cluster_cli.services.shares.service import SHARES
 from cluster_cli.services.sites.service import SITES
+from cluster_cli.services.spark.service import SPARK
 from cluster_cli.services.ssh_trust import SSH_TRUST
 from cluster_cli.services.web.service import WEB
 
@@ -56,6 +57,7 @@ SERVICES: tuple[Service, ...] = (
     LOAD_BALANCER,
     KEEPALIVED,
     KUBERNETES,
+    SPARK,
     LOGS,
     MONITORING,
     GRAFANA,

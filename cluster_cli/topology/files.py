@@ -45,6 +45,10 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
     for field_path, name in kubernetes_files(topology):
         if not any(exists(resolve_path(path, name), folder=is_folder) for is_folder in (False, True)):
             yield Problem(field_path, f"there is no {name}", "specify an existing file or directory")
+    if (name := topology.spark.local_archive if topology.spark else "") and not exists(
+        resolve_path(path, name), folder=False
+    ):
+        yield Problem(("spark", "source"), f"there is no file {name}", "specify an existing archive")
     for field_path, name in certificate_files(topology):
         if not exists(resolve_path(path, name), folder=False):
             yield Problem(field_path, f"there is no file {name}", "specify an existing file")

@@ -51,6 +51,7 @@ from cluster_cli.topology.repositories import Repository
 from cluster_cli.topology.security import Access, Audit, Certificates, Firewall, Hardening
 from cluster_cli.topology.shares import Share
 from cluster_cli.topology.slo import Slo
+from cluster_cli.topology.spark import Spark
 from cluster_cli.topology.web import Web
 
 
@@ -272,6 +273,7 @@ class Topology(Model):
         default=None, description="Failover of any service with Pacemaker and Corosync, with fencing."
     )
     kubernetes: Kubernetes | None = Field(default=None, description="A Kubernetes cluster, set up by kubeadm.")
+    spark: Spark | None = Field(default=None, description="A standalone cluster of Apache Spark.")
     applications: dict[Name, Application] = Field(
         default={}, description="Your own applications that get connection settings from the cluster, by name."
     )

@@ -33,15 +33,15 @@ NEEDS_OWN_KERNEL = ("lvs", "lvs_server")  # containers cannot run them; tests/e2
 # These roles need a lab that can fence, so the conformance suite and the drills test them.
 NEEDS_FENCING = ("corosync", "drbd", "fencing", "pacemaker", "quorum_device")
 NEEDS_CONTAINERS = ("kubernetes",)  # molecule's nodes cannot run them; the conformance suite applies the role
+NEEDS_DEBIAN_13 = ("spark",)  # molecule's nodes have Debian 12; the conformance suite applies the role
 NEEDS_ANOTHER_SYSTEM = ("selinux",)  # no Debian node has these roles; tests/e2e/test_host_systems.py applies them
 
 
 @pytest.mark.parametrize("part", REQUIRED_FILES)
 @pytest.mark.parametrize("role", ROLES)
 def test_every_role_has_the_required_files(role: str, part: str) -> None:
-    if role in (*NEEDS_ANOTHER_SYSTEM, *NEEDS_OWN_KERNEL, *NEEDS_FENCING, *NEEDS_CONTAINERS) and part.startswith(
-        "molecule"
-    ):
+    without_scenario = (*NEEDS_ANOTHER_SYSTEM, *NEEDS_OWN_KERNEL, *NEEDS_FENCING, *NEEDS_CONTAINERS, *NEEDS_DEBIAN_13)
+    if role in without_scenario and part.startswith("molecule"):
         return
     path = ROOT / part.format(role=TESTED_IN_SCENARIO.get(role, role) if part.startswith("molecule") else role)
     assert path.is_file(), f"{path.relative_to(ROOT)} is missing"

@@ -282,6 +282,8 @@ caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a
     persistence: snapshots # or `log` (store every write), or `off` (all data is lost if all nodes fail)
     min_replicas_to_write: 1
     backup: true # the backup nodes store snapshots, and test that they can be restored
+    # open_prefixes: [/spark/] # ZooKeeper only: keys that members and clients can use without an account
+    # max_session: 1m # ZooKeeper only: how long a silent client keeps its locks at most
     accounts: # `cluster secrets show cache_sessions.shop` shows the password
       shop: {keys: ["*"], rights: write} # or `read`; or `owner`, which also allows listing and deleting all keys
       # jobs: {commands: [CLIENT LIST]} # further commands that the rights do not include
@@ -383,6 +385,23 @@ coordination: # small stores for locks, leader elections and configuration
 #     uploads: {share: uploads, namespace: shop}
 #   drain_timeout: 10m
 #   backup: true
+
+# spark: # needs Debian 13; `cluster init --template spark` has a lab
+#   masters: [master1, master2]
+#   workers: [worker1, worker2]
+#   clients: [login] # where jobs are submitted
+#   coordination: keeper # a ZooKeeper service, which elects the active master
+#   history: {nodes: [login], directory: /srv/data/events, keep: 14d} # default: each client keeps its own
+#   version: 4.3.0
+#   source: downloads/spark-4.3.0-bin-hadoop3.tgz # or a URL; a lab needs none
+#   checksum: SHA512_OF_THE_ARCHIVE
+#   worker_cores: 8 # default: all
+#   worker_memory: 24g # default: all but 1 GiB
+#   server_memory: 1g
+#   uid: 185 # of the account and the group `spark`
+#   drain_timeout: 1m
+#   job_settings: {spark.executor.memory: 4g}
+#   server_settings: {spark.deploy.defaultCores: 8}
 
 # applications: # your own software; its nodes get addresses and passwords in /etc/cluster/applications/NAME
 #   shop:

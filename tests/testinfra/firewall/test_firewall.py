@@ -130,6 +130,7 @@ def test_only_declared_ports_are_open(node, observed, pytestconfig):
     """
     listeners = declared_listeners(node, pytestconfig)
     runs_only_ours = pytestconfig.cluster_workspace.topology.traits.disposable
+    runs_only_ours &= "spark" not in node.groups  # its jobs talk to Python over loopback, at any port
     unmanaged = {
         (protocol, port) for protocol, _, port in listeners if not listeners[protocol, _, port].is_managed
     }

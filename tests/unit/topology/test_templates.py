@@ -19,6 +19,7 @@ def test_the_templates_are_listed() -> None:
         "lvs",
         "opentofu",
         "pacemaker",
+        "spark",
         "web",
     ]
 

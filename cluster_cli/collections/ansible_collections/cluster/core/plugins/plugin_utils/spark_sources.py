@@ -1,0 +1,51 @@
+"""Find the archive of Spark on the control machine."""
+
+from __future__ import annotations
+
+import hashlib
+import sys
+import tempfile
+from importlib.util import find_spec
+from pathlib import Path
+
+from ansible_collections.cluster.core.plugins.plugin_utils.kubernetes_sources import cache, local_copy
+from filelock import FileLock
+
+from cluster_cli.base.errors import ClusterError
+from cluster_cli.base.paths import cache_dir, private_directory
+from cluster_cli.providers.containers import command
+
+ALGORITHMS = {64: "sha256", 128: "sha512"}  # by the number of digits
+FETCH_SECONDS = 3600
+HINT = "check `spark.source` and `spark.checksum`"
+
+
+def archive(location: str, version: str, checksum: str) -> Path:
+    """Return the checked archive from a URL or path, or else from pip's index. Raises ClusterError."""
+    try:
+        path = local_copy(location) if location else from_index(version, checksum)
+    except ClusterError as error:
+        raise ClusterError(error.what, why=error.why, hint=HINT if location else error.hint) from None
+    with path.open("rb") as file:
+        found = hashlib.file_digest(file, ALGORITHMS[len(checksum)]).hexdigest()
+    if found != checksum:
+        if not location or path.parent == cache():
+            path.unlink(missing_ok=True)  # so that the next run fetches it again
+        raise ClusterError(f"{location or path} has the checksum {found}, not {checksum}", hint=HINT)
+    return path
+
+
+def from_index(version: str, checksum: str) -> Path:
+    """Return the archive of `pyspark`, and fetch it once. pip checks it before it runs any of its code."""
+    folder = private_directory(cache_dir() / "spark")
+    target = folder / f"pyspark-{version}.tar.gz"
+    with FileLock(f"{target}.lock"):
+        if not target.exists():
+            with tempfile.TemporaryDirectory(dir=folder) as work:
+                (wanted := Path(work, "wanted.txt")).write_text(f"pyspark=={version} --hash=sha256:{checksum}\n")
+                pip = [sys.executable if find_spec("pip") else "python3", "-m", "pip", "download"]
+                options = ["--quiet", "--no-deps", "--no-cache-dir", "--disable-pip-version-check", "--no-input"]
+                hint = "a lab fetches Spark with pip; check that it is installed and reaches its index"
+                command.run([*pip, *options, f"--dest={work}", f"-r{wanted}"], timeout=FETCH_SECONDS, hint=hint)
+                Path(work, target.name).rename(target)
+    return target

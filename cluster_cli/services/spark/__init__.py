@@ -1,0 +1,1 @@
+"""Apache Spark in standalone mode."""

@@ -1,0 +1,39 @@
+"""Declare the ports of Spark, and who may connect to them."""
+
+from collections.abc import Iterator
+
+from cluster_cli.contract.declarations import Listener
+from cluster_cli.topology.addresses import cluster_addresses
+from cluster_cli.topology.model import Topology
+from cluster_cli.topology.sources import Sources, node_sources, operator_sources
+from cluster_node.spark.pages import PAGE_PORTS, TLS_OFFSET
+
+NAME, SECTION = "spark", ("spark",)
+MASTER_PORT, WORKER_PORT = 7077, 7078
+# Each driver and each executor takes the next free port of a range.
+DRIVER_PORT, BLOCK_PORT, DRIVER_PAGE_PORT, RANGE_SIZE = 7100, 7200, 4040, 100
+
+
+def listeners(topology: Topology) -> Iterator[Listener]:
+    """Yield the ports. Only Spark's nodes reach its protocol. Operators, clients and masters reach its pages."""
+    if not (spark := topology.spark):
+        return
+    addresses, members = cluster_addresses(topology), node_sources(topology, spark.nodes)
+    readers = (*node_sources(topology, (*spark.masters, *spark.clients)), *operator_sources(topology))
+    job_nodes = tuple(dict.fromkeys((*spark.clients, *spark.workers)))  # a worker runs drivers in cluster mode
+
+    def on(nodes: tuple[str, ...], port: int, what: str, sources: Sources, size: int = 1) -> Iterator[Listener]:
+        last = port + size - 1 if size > 1 else None
+        for node in nodes:
+            yield Listener(
+                SECTION, node, port, f"Spark's {what}", "java", sources, addresses.get(node), last_port=last
+            )
+
+    yield from on(spark.masters, MASTER_PORT, "master", members)
+    yield from on(spark.workers, WORKER_PORT, "worker", members)
+    yield from on(job_nodes, DRIVER_PORT, "drivers", members, RANGE_SIZE)
+    yield from on(job_nodes, BLOCK_PORT, "block managers", members, RANGE_SIZE)
+    yield from on(job_nodes, DRIVER_PAGE_PORT, "pages of drivers", (), RANGE_SIZE)  # they have no TLS
+    for server, nodes in (("master", spark.masters), ("worker", spark.workers), ("history", spark.history_nodes)):
+        yield from on(nodes, PAGE_PORTS[server], f"redirection to the {server} page", readers)
+        yield from on(nodes, PAGE_PORTS[server] + TLS_OFFSET, f"{server} page", readers)

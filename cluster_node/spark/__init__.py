@@ -1,0 +1,1 @@
+"""Install and query the servers of Spark."""

@@ -1,0 +1,55 @@
+"""Tests of Spark: its servers answer, one master is active, and a job from each client has the right result."""
+
+import json
+
+import pytest
+import sandbox
+import units
+
+PROGRAM = "python3 -IB /usr/local/lib/cluster/spark"
+SERVERS = ("master", "worker", "history")
+JOB_SECONDS = 240
+
+COLLECT = {
+    "status": f"{PROGRAM} status",
+    "secrets": "stat -c '%U %G %a' /etc/cluster/spark/*.conf",
+    **{server: units.state(f"cluster-spark-{server}") for server in SERVERS},
+    **{f"sandbox of {server}": sandbox.question(f"cluster-spark-{server}") for server in SERVERS},
+}
+
+
+def test_servers_run_and_start_at_boot(node, observed):
+    for server in node.vars["spark_servers"]:
+        assert observed[server].stdout.split() == ["active", "enabled"], server
+
+
+def test_pages_answer_over_tls(observed):
+    assert observed["status"].rc == 0, observed["status"].stderr
+    state = json.loads(observed["status"].stdout)
+    assert [server for server in SERVERS if server in state and not state[server]] == []
+
+
+def test_one_master_is_active_and_has_this_worker(node, inventory, observed_on):
+    masters = [host.name for host in inventory.group("spark") if "master" in host.vars["spark_servers"]]
+    states = [json.loads(observed_on(name)["status"].stdout or "{}") for name in masters]
+    active = [state for state in states if state.get("master") == "active"]
+    assert len(active) == 1, dict(zip(masters, states, strict=True))
+    if "worker" in node.vars["spark_servers"]:
+        assert active[0]["workers"].get(node.name) == "alive"
+
+
+def test_a_job_has_the_right_result(node, host):
+    if not node.vars["spark_is_client"]:
+        return
+    if host.check_output(f"sudo {PROGRAM} room") == "0":
+        pytest.skip("no worker has room for an executor")
+    job = host.run(
+        f"sudo timeout {JOB_SECONDS} /usr/local/bin/spark-submit /usr/local/lib/cluster/spark-check.py 1"
+    )
+    assert job.stdout.split()[-1:] == ["500500"], (job.stdout + job.stderr)[-2000:]
+
+
+def test_servers_are_sandboxed(node, observed):
+    for server in node.vars["spark_servers"]:
+        sandbox.check_exposure(observed[f"sandbox of {server}"], 3.5 if server == "worker" else 2.5)
+    assert set(observed["secrets"].stdout.splitlines()) <= {"root spark 640"}
