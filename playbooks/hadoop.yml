@@ -3,5 +3,6 @@
   hosts: "{{ 'cluster_role_hadoop' if 'cluster_role_hadoop' in groups else 'hadoop' }}"
   gather_facts: true
   become: true
+  any_errors_fatal: true # each server needs those before it
   roles:
     - role: hadoop

@@ -61,7 +61,9 @@ class Hadoop(Model):
     )
     datanodes: NodeList = Field(description="Nodes that store the blocks of files. A node's `site` is its rack.")
     clients: tuple[NodeName, ...] = Field(
-        default=(), description="Other nodes that can connect. They get the commands and `/etc/hadoop/conf`."
+        default=(),
+        description="Other nodes that can connect, besides those of `spark`. They get the commands and "
+        "`/etc/hadoop/conf`.",
     )
     yarn: Yarn | None = Field(default=None, description="YARN. Without it, there is only HDFS.")
     coordination: Name = Field(

@@ -10,6 +10,7 @@ finish [--check] create the shared directories, and wait until drained DataNodes
 """
 
 import json
+import time
 from collections.abc import Callable
 from functools import partial
 from typing import Any
@@ -25,7 +26,7 @@ from cluster_node.hadoop.pages import SETTINGS, Settings, active_address, ha_sta
 
 HDFS = "/usr/local/bin/hdfs"
 SHARED_FOLDERS = ("/tmp", "/user")  # noqa: S108 (in HDFS)
-ELECTION_SECONDS, STALLED_SECONDS = 180, 600
+RETRY_SECONDS, ELECTION_SECONDS, STALLED_SECONDS = 1, 180, 600
 
 
 def write_metrics(settings: Settings, path: str) -> None:
@@ -43,8 +44,10 @@ def journal_works(settings: Settings) -> bool:
 
 def datanode_works(settings: Settings) -> bool:
     """Return whether the DataNode has reported its blocks to each NameNode that runs."""
-    actors = json.loads(read_bean(settings["address"], "datanode", "DataNodeInfo").get("BPServiceActorInfo", "[]"))
-    reported = sum(row["ActorState"] == "RUNNING" and row["maxBlockReportSize"] != "0" for row in actors)
+    info = read_bean(settings["address"], "datanode", "DataNodeInfo")
+    actors = [row for row in json.loads(info.get("BPServiceActorInfo") or "[]") if row["ActorState"] == "RUNNING"]
+    has_blocks = any(row["numBlocks"] for row in json.loads(info.get("VolumeInfo") or "{}").values())
+    reported = sum(row["maxBlockReportSize"] != "0" or not has_blocks for row in actors)
     running = sum(bool(ha_state(address, "namenode")) for address in settings["nodes"]["namenode"].values())
     return reported >= max(1, running)
 
@@ -70,6 +73,7 @@ CHECKS: dict[str, Callable[[Settings], object]] = {
 def healthy(settings: Settings, server: str) -> None:
     """Raise RefusedError unless a server works."""
     if not CHECKS[server](settings):
+        time.sleep(RETRY_SECONDS)  # the caller repeats at once, which would slow down the server's start
         raise RefusedError(f"the {server} does not answer, or has not joined the other servers")
 
 

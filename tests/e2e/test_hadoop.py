@@ -35,6 +35,12 @@ WORD_COUNT = {  # Hadoop has the mapper and the reducer, so the job needs no jar
     "mapreduce.input.fileinputformat.inputdir": "/tmp/words",
     "mapreduce.output.fileoutputformat.outputdir": "/tmp/counts",
 }
+SPARK_JOB = """
+from pyspark.sql import SparkSession, functions
+spark = SparkSession.builder.getOrCreate()
+words = spark.read.text("hdfs:///tmp/text").select(functions.explode(functions.split("value", " ")))
+words.groupBy("col").count().write.mode("overwrite").csv("hdfs:///tmp/by-spark", sep=" ")
+"""
 
 
 def topology() -> str:
@@ -175,6 +181,21 @@ def test_a_datanode_is_decommissioned_before_it_is_removed(hadoop: Stack) -> Non
     run(hadoop, "node", "remove", "worker3", "--yes")
     assert hdfs(hadoop, "dfs -cat /tmp/single").split() == [str(number) for number in range(1, 500001)]
     hadoop.settle(SECONDS)
+
+
+def test_spark_reads_and_writes_hdfs(hadoop: Stack) -> None:
+    path = hadoop.folder / "topology.yml"
+    text = path.read_text()
+    if "analyst" not in text:  # a node that only the section `spark` names
+        section = "spark: {masters: [analyst], workers: [analyst], clients: [analyst], server_memory: 256m}\n"
+        node = "  analyst: {release: trixie}"
+        path.write_text(text.replace("\n\ncoordination:", f"\n{node}\n\ncoordination:") + section)
+    run(hadoop, "up", "--no-verify")
+    hadoop.on("login", f"echo {' '.join(WORDS)} | {HDFS} dfs -put -f - /tmp/text", SECONDS)
+    hadoop.on("analyst", f"cat > /tmp/job.py <<'END'\n{SPARK_JOB}END")
+    hadoop.on("analyst", "cd /tmp && /usr/local/bin/spark-submit job.py", SECONDS)
+    counts = dict(line.split() for line in hdfs(hadoop, "dfs -cat '/tmp/by-spark/part-*'").splitlines())
+    assert counts == {word: str(number) for word, number in Counter(WORDS).items()}
 
 
 def test_lost_metadata_is_restored_and_never_formatted(hadoop: Stack) -> None:

@@ -37,8 +37,8 @@ def unit(server: str) -> str:
 
 
 def client_nodes(topology: Topology, hadoop: Hadoop) -> tuple[str, ...]:
-    """Return the nodes that use Hadoop, and need not run one of its servers."""
-    return hadoop.clients
+    """Return the nodes that use Hadoop. Those of Spark need no entry in `clients`."""
+    return tuple(dict.fromkeys((*hadoop.clients, *(topology.spark.nodes if topology.spark else ()))))
 
 
 def trusted_nodes(topology: Topology, hadoop: Hadoop) -> tuple[str, ...]:

@@ -13,11 +13,15 @@ from cluster_node.hadoop.storage import JOURNAL, NAME_FOLDER
 
 Properties = dict[str, object]
 FOLDER, CLIENT_FOLDER, HOME = "/etc/cluster/hadoop", "/etc/hadoop/conf", "/opt/cluster-hadoop/current"
+JARS = [
+    f"{HOME}/share/hadoop/{part}{jars}"
+    for part in ("common", "hdfs", "yarn", "mapreduce")
+    for jars in ("/*", "/lib/*")
+]
 ZNODE = "/hadoop"
 STATE_STORE = "org.apache.hadoop.yarn.server.resourcemanager.recovery.ZKRMStateStore"
 LOGIN = "@${cluster.runtime}/zookeeper-login"  # each unit has its own copy of this file
 HEARTBEATS = 30 * SECOND  # a DataNode is dead after ten heartbeats and two intervals of the NameNode's check
-SESSION = 8 * SECOND
 FILES = {"yarn.scheduler.capacity.": "capacity-scheduler", "yarn.app.mapreduce.": "mapred-site"}
 FILES |= {"dfs.": "hdfs-site", "yarn.": "yarn-site", "mapreduce.": "mapred-site", "": "core-site"}
 
@@ -32,7 +36,7 @@ FOR_ALL: Properties = {
 }
 FOR_CLIENTS: Properties = {"ipc.ping.interval": 5 * SECOND, "ipc.client.rpc-timeout.ms": 10 * SECOND}
 FOR_SERVERS: Properties = {
-    "ha.zookeeper.session-timeout.ms": SESSION,
+    "ha.zookeeper.session-timeout.ms": 8 * SECOND,
     "ha.failover-controller.graceful-fence.connection.retries": 0,
     "ha.failover-controller.graceful-fence.rpc-timeout.ms": 3 * SECOND,
     "ha.health-monitor.rpc-timeout.ms": 20 * SECOND,
@@ -50,7 +54,6 @@ FOR_SERVERS: Properties = {
     "net.topology.script.file.name": f"{FOLDER}/rack",
 }
 FOR_YARN: Properties = {
-    "yarn.resourcemanager.zk-timeout-ms": SESSION,
     "yarn.resourcemanager.connect.retry-interval.ms": 2 * SECOND,
     "yarn.nm.liveness-monitor.expiry-interval-ms": 60 * SECOND,
     "yarn.am.liveness-monitor.expiry-interval-ms": 120 * SECOND,
@@ -65,11 +68,7 @@ FOR_YARN: Properties = {
 }
 FOR_JOBS: Properties = {
     "mapreduce.framework.name": "yarn",
-    "mapreduce.application.classpath": ",".join(
-        f"{HOME}/share/hadoop/{part}{jars}"
-        for part in ("common", "hdfs", "yarn", "mapreduce")
-        for jars in ("/*", "/lib/*")
-    ),
+    "mapreduce.application.classpath": ",".join((CLIENT_FOLDER, *JARS)),
     "mapreduce.jvm.add-opens-as-default": True,
     "mapreduce.jobhistory.address": "${env.MAPREDUCE_HISTORY_SERVER-}",  # there is none; a file cannot say ""
     "yarn.app.mapreduce.am.staging-dir": "/user",

@@ -17,8 +17,8 @@ from cluster_cli.topology.model import Topology
 
 # For the versions that a lab can fetch: the SHA-512 of the names and contents of all jars (see hadoop_sources.py).
 LAB_CHECKSUMS = {
-    "3.5.0": "53beec2f6122b1a9401115bcc711a04cd497ae9eb53cef23926067324959101e"
-    "031b97dff8dab0b8d16bf7d49933afe7d06724ff476a048720096e4d83b46cda"
+    "3.5.0": "d391c812d36cdfefc05d037051c6b32c6cf018e6d4e33b62d0f1ccfe87622c16"
+    "cc69f005d7134f514cdad6e16962c67d15f77fae749dc64c93f0d97d9174712b"
 }
 
 

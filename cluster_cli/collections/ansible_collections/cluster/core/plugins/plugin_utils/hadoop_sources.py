@@ -20,7 +20,12 @@ FETCH_SECONDS = 3600
 GOAL = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
 ARTIFACTS = (
     *("common", "hdfs", "hdfs-client", "yarn-server-resourcemanager", "yarn-server-nodemanager", "yarn-client"),
-    *("mapreduce-client-app", "mapreduce-client-jobclient", "mapreduce-client-shuffle"),
+    *(
+        "yarn-server-timelineservice",
+        "mapreduce-client-app",
+        "mapreduce-client-jobclient",
+        "mapreduce-client-shuffle",
+    ),
 )
 PROJECT = """<project><modelVersion>4.0.0</modelVersion><groupId>cluster</groupId><artifactId>lab</artifactId>
 <version>1</version><packaging>pom</packaging><dependencies>{}</dependencies></project>"""
