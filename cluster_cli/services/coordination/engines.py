@@ -4,6 +4,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from cluster_cli.contract.coordination import ZOOKEEPER_PORT
 from cluster_cli.services.coordination.etcd import etcd_vars
 from cluster_cli.services.coordination.zookeeper import zookeeper_vars
 from cluster_cli.topology.coordination import Coordination
@@ -70,7 +71,7 @@ ENGINES = {
         variables=zookeeper_vars,
         unit="cluster-zookeeper",
         process="java",
-        client_port=2281,
+        client_port=ZOOKEEPER_PORT,
         peer_ports=(3888,),
         leader_port=2888,
         data_folder="/var/lib/cluster-zookeeper/data",

@@ -3,7 +3,7 @@
 from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
-from cluster_cli.services.coordination.names import (
+from cluster_cli.contract.coordination import (
     ROOT_ACCOUNT,
     account_rows,
     certificate_name,

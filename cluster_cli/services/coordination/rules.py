@@ -3,9 +3,9 @@
 from collections import Counter
 from collections.abc import Iterator
 
+from cluster_cli.contract.coordination import ROOT_ACCOUNT
 from cluster_cli.contract.members import majority
 from cluster_cli.services.coordination.engines import ENGINES
-from cluster_cli.services.coordination.names import ROOT_ACCOUNT
 from cluster_cli.topology.coordination import Coordination
 from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.model import Topology

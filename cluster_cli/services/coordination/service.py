@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from itertools import product
 
 from cluster_cli.base.keys import password
+from cluster_cli.contract.coordination import ROOT_ACCOUNT, certificate_name, password_name
 from cluster_cli.contract.declarations import Certificate, Listener, SecretDeclaration, SystemAccount, Target
 from cluster_cli.contract.picture import Group, Layer, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
@@ -11,7 +12,6 @@ from cluster_cli.services.coordination.alerts import alerts
 from cluster_cli.services.coordination.drills import drills
 from cluster_cli.services.coordination.engines import ENGINES, service_unit
 from cluster_cli.services.coordination.members import members
-from cluster_cli.services.coordination.names import ROOT_ACCOUNT, certificate_name, password_name
 from cluster_cli.services.coordination.rules import RULES
 from cluster_cli.services.coordination.snapshots import (
     check_backup_nodes_run_no_server,

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from cluster_cli.services.coordination.engines import ENGINES
+from cluster_cli.contract.coordination import ZOOKEEPER_PORT
 from cluster_cli.services.spark import network
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.fields import SECOND
@@ -59,7 +59,8 @@ def server_properties(topology: Topology, spark: Spark) -> dict[str, str]:
         "spark.port.maxRetries": 0,
         "spark.ssl.enabled": True,
         "spark.ssl.protocol": "TLSv1.3",
-        "spark.worker.timeout": 30,  # seconds
+        # A new master waits as many seconds for silent workers and drivers, and then ends those drivers' jobs.
+        "spark.worker.timeout": 30,
         "spark.worker.cleanup.enabled": True,
         "spark.history.fs.logDirectory": f"file://{event_folder(spark)}",
         "spark.history.fs.cleaner.enabled": True,
@@ -70,14 +71,12 @@ def server_properties(topology: Topology, spark: Spark) -> dict[str, str]:
 
 def recovery_properties(topology: Topology, spark: Spark) -> dict[str, object]:
     """Return where the active master keeps its state for its successor."""
-    # A new master accepts no job until all workers and drivers have answered, or until this time has passed.
-    waiting: dict[str, object] = {"spark.deploy.recoveryTimeout": "8s"}
     if not spark.coordination:
         folder = f"{DATA}/master"
-        return waiting | {"spark.deploy.recoveryMode": "FILESYSTEM", "spark.deploy.recoveryDirectory": folder}
-    addresses, port = address_texts(topology, "cluster"), ENGINES["zookeeper"].client_port
-    servers = (f"{addresses[node]}:{port}" for node in topology.coordination[spark.coordination].nodes)
-    return waiting | {
+        return {"spark.deploy.recoveryMode": "FILESYSTEM", "spark.deploy.recoveryDirectory": folder}
+    addresses = address_texts(topology, "cluster")
+    servers = (f"{addresses[node]}:{ZOOKEEPER_PORT}" for node in topology.coordination[spark.coordination].nodes)
+    return {
         "spark.deploy.recoveryMode": "ZOOKEEPER",
         "spark.deploy.zookeeper.url": ",".join(servers),
         "spark.deploy.zookeeper.dir": ZNODE,

@@ -4,7 +4,7 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
-from cluster_cli.services.coordination.names import certificate_name
+from cluster_cli.contract.coordination import certificate_name
 from cluster_cli.services.spark.network import NAME
 from cluster_cli.services.spark.properties import event_folder, job_properties, server_properties
 from cluster_cli.topology.addresses import address_texts

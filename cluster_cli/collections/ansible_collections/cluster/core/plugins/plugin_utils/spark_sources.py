@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import subprocess
 import sys
 import tempfile
 from importlib.util import find_spec
@@ -13,10 +14,8 @@ from filelock import FileLock
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir, private_directory
-from cluster_cli.providers.containers import command
 
 ALGORITHMS = {64: "sha256", 128: "sha512"}  # by the number of digits
-FETCH_SECONDS = 3600
 HINT = "check `spark.source` and `spark.checksum`"
 
 
@@ -43,9 +42,19 @@ def from_index(version: str, checksum: str) -> Path:
         if not target.exists():
             with tempfile.TemporaryDirectory(dir=folder) as work:
                 (wanted := Path(work, "wanted.txt")).write_text(f"pyspark=={version} --hash=sha256:{checksum}\n")
-                pip = [sys.executable if find_spec("pip") else "python3", "-m", "pip", "download"]
-                options = ["--quiet", "--no-deps", "--no-cache-dir", "--disable-pip-version-check", "--no-input"]
-                hint = "a lab fetches Spark with pip; check that it is installed and reaches its index"
-                command.run([*pip, *options, f"--dest={work}", f"-r{wanted}"], timeout=FETCH_SECONDS, hint=hint)
+                pip_download(f"--dest={work}", f"--requirement={wanted}")
                 Path(work, target.name).rename(target)
     return target
+
+
+def pip_download(*arguments: str) -> None:
+    """Run `pip download`, with the system's pip if this Python has none. Raises ClusterError."""
+    pip = [sys.executable if find_spec("pip") else "python3", "-m", "pip", "download", *arguments]
+    options = ["--quiet", "--no-deps", "--no-cache-dir", "--disable-pip-version-check", "--no-input"]
+    try:
+        done = subprocess.run([*pip, *options], capture_output=True, text=True, errors="replace", check=False)
+    except OSError as error:
+        done = subprocess.CompletedProcess(pip, 1, "", str(error))
+    if done.returncode:
+        hint = "install pip and let it reach its index, or set `spark.source` and `spark.checksum`"
+        raise ClusterError("pip could not fetch Spark", why=done.stderr.strip()[-500:], hint=hint)

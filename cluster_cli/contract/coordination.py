@@ -1,4 +1,4 @@
-"""Build the certificate names, secret names, member lists and account lists that both engines use."""
+"""The names, members and accounts of a coordination service, for its engines and for services that use it."""
 
 from typing import Any
 
@@ -7,6 +7,7 @@ from cluster_cli.topology.coordination import Coordination
 from cluster_cli.topology.model import Topology
 
 ROOT_ACCOUNT = "root"  # the account with all privileges
+ZOOKEEPER_PORT = 2281  # for clients, with TLS
 
 
 def certificate_name(service: str) -> str:
