@@ -37,6 +37,7 @@ class DrillClient:
         copies: The nodes that must each have all entries. The program reads the entries on each of them. If there
             are none, it reads them once, where it wrote them.
         catch_up_seconds: How long to wait for further entries to reach a copy that lacks some.
+        start_seconds: How much longer than other clients this one may need for its first successful request.
         in_order: Whether the entries reach a copy in the order of their numbers.
         lasting: Whether the entries stay until they are removed. They are then removed even if the drill is
             killed.
@@ -56,6 +57,7 @@ class DrillClient:
     writes: bool = False
     copies: tuple[str, ...] = ()
     catch_up_seconds: float = 60.0
+    start_seconds: float = 0.0
     in_order: bool = False
     lasting: bool = False
     control: str = ""

@@ -157,13 +157,13 @@ class Clients:
         """Return the sequence numbers of a client's successful writes after the Unix time `since`."""
         return {row.number for row in self.results if (row.client, row.kind) == (client, OK) and row.at > since}
 
-    def failed_from_the_start(self) -> dict[str, str]:
+    def failed_from_the_start(self, extra_seconds: float = 0.0) -> dict[str, str]:
         """Wait a limited time for each client's first successful request. Return the errors of those that fail.
 
         The result maps each client that never succeeded to its last error. Raises ClusterError if a process that
         runs clients has exited.
         """
-        for _ in attempts(FIRST_SUCCESS_SECONDS, interval=0.1):
+        for _ in attempts(FIRST_SUCCESS_SECONDS + extra_seconds, interval=0.1):
             results = ((row, self.results if row.follows_service else row.results) for row in self.processes)
             if all({client["name"] for client in row.clients} <= succeeded(own) for row, own in results):
                 break

@@ -89,7 +89,7 @@ def observe(run: Run, drill: Drill, guard: Guard, settings: Settings, baseline: 
             watch = running.enter_context(NodeSampler(workspace))
             findings += [running.enter_context(control.watching()) for control in controls]
             clients = running.enter_context(Clients(processes))
-            unmeasured = failing_clients(clients)
+            unmeasured = failing_clients(clients, max((row.start_seconds for row in declared), default=0.0))
             if emptied_client in unmeasured:
                 reason = (
                     f"the clients cannot write to {emptied_client}; run the clients on a node: --clients-on NODE"
@@ -156,12 +156,12 @@ def repair_seconds(run: Run) -> float:
     return LAB_SECONDS if all(map(topology.shares_kernel, topology.nodes)) else MACHINE_SECONDS
 
 
-def failing_clients(clients: Clients) -> dict[str, str]:
+def failing_clients(clients: Clients, extra_seconds: float = 0.0) -> dict[str, str]:
     """Return the error of each client that never succeeded.
 
     Raises ClusterError if no client succeeded, and `--clients-on` could help.
     """
-    failing = clients.failed_from_the_start()
+    failing = clients.failed_from_the_start(extra_seconds)
     if set(clients.names) <= set(failing) and not all(process.is_declared for process in clients.processes):
         hint = "run the clients on a node: --clients-on NODE"
         raise ClusterError("no test client gets an answer", why="; ".join(failing.values()), hint=hint)

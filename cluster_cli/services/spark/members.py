@@ -54,7 +54,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
     masters, workers, _ = members(topology)
     clients = (
         DrillClient("spark master", "spark.drill_master", nodes=spark.clients),
-        DrillClient("spark jobs", "spark.drill_jobs", nodes=spark.clients),
+        DrillClient("spark jobs", "spark.drill_jobs", nodes=spark.clients, start_seconds=180),
     )
     yield DrillTarget(
         "spark/masters",

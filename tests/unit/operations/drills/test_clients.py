@@ -57,6 +57,14 @@ def test_results_come_from_local_and_remote_clients(
     assert all(start <= result.at <= time.time() for result in running.results)
 
 
+def test_a_client_that_starts_slowly_gets_more_time(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(clients, "FIRST_SUCCESS_SECONDS", 0)
+    process = ClientProcess([{"name": "slow"}])
+    assert Clients([process]).failed_from_the_start() == {"slow": "no answer"}
+    threading.Timer(0.3, process.results.append, [clients.Result("slow", 0.0, "ok", 1, "")]).start()
+    assert Clients([process]).failed_from_the_start(extra_seconds=60) == {}
+
+
 def test_a_client_returns_with_its_node_and_repeats_no_number(monkeypatch: pytest.MonkeyPatch) -> None:
     run_on_nodes(monkeypatch, sys.executable, "-I", "-c", LOADER)
     process = ClientProcess([RECORDS], NODE, is_declared=True)
