@@ -92,6 +92,7 @@ e2e/shares: [shares, glusterfs, nfs_ganesha, share_mounts]
 e2e/shop: [inventories/shop/*, applications, application_settings, web]
 e2e/sites: *sites
 e2e/small: [access, ssh_trust, audit, logs, firewall, cluster_cli/security/access/*, cluster_cli/operations/logs/*]
+e2e/spark: [spark]
 e2e/standby: [standby, spare]
 e2e/stopped_lab: [cluster_cli/providers/*]
 e2e/tls: [certificates, cluster_cli/security/certificates/*, cluster_cli/operations/acme_certificates.py]

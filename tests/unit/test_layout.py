@@ -40,7 +40,13 @@ NEEDS_ANOTHER_SYSTEM = ("selinux",)  # no Debian node has these roles; tests/e2e
 @pytest.mark.parametrize("part", REQUIRED_FILES)
 @pytest.mark.parametrize("role", ROLES)
 def test_every_role_has_the_required_files(role: str, part: str) -> None:
-    without_scenario = (*NEEDS_ANOTHER_SYSTEM, *NEEDS_OWN_KERNEL, *NEEDS_FENCING, *NEEDS_CONTAINERS, *NEEDS_DEBIAN_13)
+    without_scenario = (
+        *NEEDS_ANOTHER_SYSTEM,
+        *NEEDS_OWN_KERNEL,
+        *NEEDS_FENCING,
+        *NEEDS_CONTAINERS,
+        *NEEDS_DEBIAN_13,
+    )
     if role in without_scenario and part.startswith("molecule"):
         return
     path = ROOT / part.format(role=TESTED_IN_SCENARIO.get(role, role) if part.startswith("molecule") else role)

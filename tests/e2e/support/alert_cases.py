@@ -16,6 +16,7 @@ from cluster_cli.services.monitoring.alerts import rule_groups
 from cluster_cli.services.pacemaker.drbd.declarations import alerts as drbd_alerts
 from cluster_cli.services.pacemaker.service import PACEMAKER
 from cluster_cli.services.sites.service import SITES
+from cluster_cli.services.spark.service import SPARK
 from cluster_cli.topology.model import Topology
 
 from .command import CHECKOUT
@@ -551,6 +552,15 @@ CASES: tuple[Case, ...] = (
         },
         {"instance": "n1", "name": "kubernetes-admin"},
     ),
+    Case(
+        "SparkNoActiveMaster",
+        {'cluster_spark_master_active{instance="n1"}': constant(0)},
+        {'cluster_spark_master_active{instance="n1"}': constant(1)},
+        {},
+    ),
+    Case("SparkServerDown", *single_series("cluster_spark_server_up", 0, 1, instance="n1", server="master")),
+    Case("SparkWorkerLost", *single_series("cluster_spark_worker_alive", 0, 1, node="n3")),
+    Case("SparkApplicationsWaiting", *single_series("cluster_spark_applications_waiting", 1, 0)),
     Case("DrbdSplitBrain", *single_series("cluster_drbd_split_brain", 1, 0, resource="data")),
     Case(
         "DrbdNotReplicated",
@@ -757,6 +767,8 @@ def all_groups() -> list[dict[str, Any]]:
     site_rules += [alert.as_rule() for alert in PACEMAKER.alerts(failover, failover.monitoring)]
     kubernetes = parse(FAILOVER.with_name("kubernetes.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in KUBERNETES.alerts(kubernetes, failover.monitoring)]
+    spark = parse(FAILOVER.with_name("spark.yml").read_text(encoding="utf-8"))
+    site_rules += [alert.as_rule() for alert in SPARK.alerts(spark, failover.monitoring)]
     replicated = parse(FAILOVER.with_name("drbd.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in drbd_alerts(replicated, failover.monitoring)]
     site_rules += [alert.as_rule() for alert in lvs_alerts(parse(LVS.read_text(encoding="utf-8")), urgent=30)]

@@ -206,7 +206,9 @@ def test_the_picture_of_the_lab_is_up_to_date(tmp_path: Path) -> None:
     assert (tmp_path / "lab.svg").read_text() == (DOCS / "pictures" / "lab.svg").read_text(), command
 
 
-@pytest.mark.parametrize(("name", "template"), [("failover", "pacemaker"), ("kube", "kubernetes")])
+@pytest.mark.parametrize(
+    ("name", "template"), [("failover", "pacemaker"), ("kube", "kubernetes"), ("jobs", "spark")]
+)
 def test_the_picture_of_a_template_is_up_to_date(tmp_path: Path, name: str, template: str) -> None:
     for words in (
         ["init", name, "--template", template],
