@@ -34,6 +34,7 @@ NEEDS_OWN_KERNEL = ("lvs", "lvs_server")  # containers cannot run them; tests/e2
 NEEDS_FENCING = ("corosync", "drbd", "fencing", "pacemaker", "quorum_device")
 NEEDS_CONTAINERS = ("kubernetes",)  # molecule's nodes cannot run them; the conformance suite applies the role
 NEEDS_DEBIAN_13 = ("spark",)  # molecule's nodes have Debian 12; the conformance suite applies the role
+NEEDS_MAVEN = ("hadoop",)  # its software is no package; the conformance suite applies the role
 NEEDS_ANOTHER_SYSTEM = ("selinux",)  # no Debian node has these roles; tests/e2e/test_host_systems.py applies them
 
 
@@ -47,7 +48,7 @@ def test_every_role_has_the_required_files(role: str, part: str) -> None:
         *NEEDS_CONTAINERS,
         *NEEDS_DEBIAN_13,
     )
-    if role in without_scenario and part.startswith("molecule"):
+    if role in (*without_scenario, *NEEDS_MAVEN) and part.startswith("molecule"):
         return
     path = ROOT / part.format(role=TESTED_IN_SCENARIO.get(role, role) if part.startswith("molecule") else role)
     assert path.is_file(), f"{path.relative_to(ROOT)} is missing"

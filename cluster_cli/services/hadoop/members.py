@@ -73,7 +73,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
     if not (hadoop := topology.hadoop):
         return
     nodes = tuple(dict.fromkeys((*hadoop.clients, *trusted_nodes(topology, hadoop))))
-    writer = DrillClient("hdfs files", "hadoop.drill", nodes=nodes, writes=True, lasting=True)
+    writer = DrillClient("hdfs files", "hadoop.drill", nodes=nodes, writes=True, lasting=True, start_seconds=120)
     asker = DrillClient("yarn scheduler", "hadoop.drill_yarn", nodes=nodes)
     for server, group in groups(hadoop).items():
         if server != "nodemanager":

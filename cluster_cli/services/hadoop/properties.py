@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from cluster_cli.services.coordination.engines import ENGINES
+from cluster_cli.contract.coordination import ZOOKEEPER_PORT
 from cluster_cli.services.hadoop.network import DATANODE_LOOPBACK_PORT, JOB_PORTS, PORTS
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.fields import SECOND, mebibytes
@@ -79,10 +79,8 @@ FOR_JOBS: Properties = {
 
 def ensemble(topology: Topology, hadoop: Hadoop) -> str:
     """Return the addresses of ZooKeeper. Hadoop sees only what is below its own znode."""
-    addresses, port = address_texts(topology, "cluster"), ENGINES["zookeeper"].client_port
-    return (
-        ",".join(f"{addresses[node]}:{port}" for node in topology.coordination[hadoop.coordination].nodes) + ZNODE
-    )
+    addresses, nodes = address_texts(topology, "cluster"), topology.coordination[hadoop.coordination].nodes
+    return ",".join(f"{addresses[node]}:{ZOOKEEPER_PORT}" for node in nodes) + ZNODE
 
 
 def hdfs_addresses(topology: Topology, hadoop: Hadoop) -> Properties:

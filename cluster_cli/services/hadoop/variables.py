@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
-from cluster_cli.services.coordination.names import certificate_name, password_name
+from cluster_cli.contract.coordination import certificate_name, password_name
 from cluster_cli.services.hadoop.network import NAME, trusted_nodes
 from cluster_cli.services.hadoop.properties import client_files, server_files
 from cluster_cli.topology.addresses import address_texts

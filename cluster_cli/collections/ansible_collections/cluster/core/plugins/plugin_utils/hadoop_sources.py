@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import hashlib
+import shutil
+import subprocess
 import tarfile
 import tempfile
 import zipfile
@@ -13,10 +15,8 @@ from filelock import FileLock
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir, private_directory
-from cluster_cli.providers.containers import command
 
 HINT = "check `hadoop.source` and `hadoop.checksum`"
-FETCH_SECONDS = 3600
 GOAL = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
 ARTIFACTS = (
     *("common", "hdfs", "hdfs-client", "yarn-server-resourcemanager", "yarn-server-nodemanager", "yarn-client"),
@@ -82,6 +82,10 @@ def fetch_jars(version: str, work: Path, folder: Path) -> list[Path]:
     rows.append(DEPENDENCY.format("hdfs", version, "<classifier>tests</classifier>"))
     (work / "pom.xml").write_text(PROJECT.format("".join(rows)))
     options = [f"--file={work}/pom.xml", "-DincludeScope=runtime", f"-DoutputDirectory={folder}"]
-    hint = "a lab fetches Hadoop with Maven; check that it reaches its central repository"
-    command.run(["mvn", "--batch-mode", "--quiet", GOAL, *options], timeout=FETCH_SECONDS, hint=hint)
+    hint = "install Maven and let it reach its repository, or set `hadoop.source` and `hadoop.checksum`"
+    if not (maven := shutil.which("mvn")):
+        raise ClusterError("a lab fetches Hadoop with Maven, but there is no `mvn`", hint=hint)
+    done = subprocess.run([maven, "-B", "-q", GOAL, *options], capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise ClusterError("Maven could not fetch Hadoop", why=(done.stdout + done.stderr)[:500], hint=hint)
     return sorted(folder.iterdir())
