@@ -49,7 +49,7 @@ def datanode_works(settings: Settings) -> bool:
     has_blocks = any(row["numBlocks"] for row in json.loads(info.get("VolumeInfo") or "{}").values())
     reported = sum(row["maxBlockReportSize"] != "0" or not has_blocks for row in actors)
     running = sum(bool(ha_state(address, "namenode")) for address in settings["nodes"]["namenode"].values())
-    return reported >= max(1, running)
+    return bool(reported >= max(1, running))
 
 
 def nodemanager_works(settings: Settings) -> bool:

@@ -107,8 +107,8 @@ def segments_after(names: Iterable[str], image: int) -> list[str]:
 def prove(folder: str) -> dict[str, int]:
     """Let a NameNode load the snapshot and save a new image. Raises RefusedError if that lacks anything."""
     about = read_json(f"{folder}/{ABOUT}")
-    java = (JAVA, f"-Xmx{about['megabytes']}m", f"-Djava.io.tmpdir={folder}")
-    java = ("env", f"HADOOP_CONF_DIR={folder}", *java)  # it must not find the real JournalNodes
+    alone = ("env", f"HADOOP_CONF_DIR={folder}")  # it must not find the real JournalNodes
+    java = (*alone, JAVA, f"-Xmx{about['megabytes']}m", f"-Djava.io.tmpdir={folder}")
     options = (f"-Ddfs.namenode.name.dir=file://{folder}", "-Dfs.defaultFS=hdfs://localhost:1", "-recover")
     run(*java, "org.apache.hadoop.hdfs.server.namenode.NameNode", *options, stdin=ANSWERS)
     image = max(Path(folder, "current").glob("fsimage_" + "[0-9]" * 19))
