@@ -53,7 +53,7 @@
   cluster.core.service_config:
     service: cluster-hadoop-zkfc
     reload: false
-    healthy: ss -Hltn 'sport = :8019' | grep -q .
+    healthy: ss -Hltn 'sport = :8019' | grep -q . || ! sleep 1
     timeout: "{{ __hadoop_seconds }}"
   when: "'zkfc' in hadoop_servers"
 
