@@ -132,6 +132,9 @@ def test_no_synced_byte_is_lost_with_the_active_namenode_and_a_datanode(hadoop: 
         hadoop.on("login", "touch /tmp/stop")
         for node in lost:
             hadoop.lab.start(node)
+
+
+def test_the_nodes_rejoin_by_themselves_and_up_changes_nothing(hadoop: Stack) -> None:
     hadoop.settle(SECONDS)
     assert run(hadoop, "up", "--full", "--no-verify").json["changed"] == 0
 
