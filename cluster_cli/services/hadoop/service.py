@@ -125,6 +125,7 @@ HADOOP = Service(
         METRICS_UNIT,
         *map(unit, ("nodemanager", "resourcemanager", "zkfc", "namenode", "datanode", "journalnode")),
     ),
+    waits_for_peers=tuple(map(unit, TITLES)),  # for their names, which a lab gives back after the boot
     starts_jointly=True,
     applies_together=True,
 )
