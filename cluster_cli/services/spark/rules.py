@@ -23,7 +23,7 @@ def check_election(topology: Topology, spark: Spark) -> Iterator[Problem]:
     if not name:
         if len(spark.masters) > 1:
             hint = "set `coordination` to the name of a coordination service with `engine: zookeeper`"
-            yield Problem((*SECTION, "masters"), "several masters need ZooKeeper to elect the active one", hint)
+            yield Problem(SECTION, "several masters need ZooKeeper to elect the active one", hint)
     elif not (service := topology.coordination.get(name)):
         hint = did_you_mean(name, topology.coordination) or "add it to `coordination`, with `engine: zookeeper`"
         yield Problem(path, f"there is no coordination service `{name}`", hint)
