@@ -32,6 +32,14 @@
       {{ (lookup('cluster.core.template', 'files.json.j2') | from_json) + (__spark_reporter_units if __spark_reports else [])
          + lookup('cluster.core.program', 'spark.main', path=__spark_program) }}
 
+- name: Create the directory for data, which would otherwise get the owner of the event logs
+  ansible.builtin.file:
+    path: "{{ __spark_data }}"
+    state: directory
+    owner: root
+    group: root
+    mode: '0755'
+
 - name: Create the directory for event logs
   ansible.builtin.file:
     path: "{{ spark_event_folder }}"
