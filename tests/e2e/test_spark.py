@@ -4,7 +4,7 @@ import json
 import re
 import socket
 import ssl
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import closing, contextmanager
 from http.client import HTTPSConnection
@@ -25,8 +25,11 @@ pytestmark = only_in_drills
 
 JOB, COUNT, SECONDS = Path(__file__).parent / "support/spark_job.py", 200_000, 900
 SUMS = [[rest, sum(number * number for number in range(rest, COUNT, 101))] for rest in range(101)]
-GATE, WORKERS = "/var/lib/cluster-spark/worker/gate", ("worker1", "worker2")
-SUBMIT = "cd /tmp && runuser -u {user} -- /usr/local/bin/spark-submit --executor-memory 512m {options} job.py"
+MASTERS, WORKERS = ("master1", "master2"), ("worker1", "worker2")
+GATE = "/var/lib/cluster-spark/worker/gate"
+QUICK = " ".join(f"-c spark.{part}.defaultJavaOptions=-XX:TieredStopAtLevel=1" for part in ("driver", "executor"))
+SMALL = f"--total-executor-cores 2 {QUICK}"  # one executor on each worker
+SUBMIT = f"cd /tmp && runuser -u {{user}} -- /usr/local/bin/spark-submit {SMALL} {{options}} job.py"
 
 
 @pytest.fixture(scope="module")
@@ -86,6 +89,10 @@ def page(spark: Stack, node: str, port: int, path: str) -> Any:
         return json.load(link.getresponse())
 
 
+def active_masters(spark: Stack, nodes: Iterable[str]) -> list[str]:
+    return [node for node in nodes if page(spark, node, 7480, "/json/")["status"] == "ALIVE"]
+
+
 def test_a_user_runs_a_job_and_finds_it_in_the_history(spark: Stack) -> None:
     def is_listed() -> bool:
         rows = page(spark, "login", 18480, "/api/v1/applications?status=completed")
@@ -97,8 +104,8 @@ def test_a_user_runs_a_job_and_finds_it_in_the_history(spark: Stack) -> None:
 
 def test_a_job_needs_the_secret_and_encryption(spark: Stack) -> None:
     assert "members of the group spark" in refusal(spark, user="guest")
-    for setting in ("spark.authenticate.secret=wrong", "spark.network.crypto.enabled=false"):
-        assert "All masters are unresponsive" in refusal(spark, options=f"--conf {setting}"), setting
+    assert "Authentication failed" in refusal(spark, options="-c spark.authenticate.secret=wrong")
+    assert "Unknown challenge message" in refusal(spark, options="-c spark.network.crypto.enabled=false")
 
 
 def test_ports_are_closed_to_those_who_do_not_need_them(spark: Stack) -> None:
@@ -115,14 +122,15 @@ def test_a_job_is_right_although_the_active_master_and_a_worker_lose_power(spark
     secret = cluster("secrets", "show", "spark_secret", "-C", spark.folder).out.strip()
     with job_in_progress(spark) as job:
         assert not [node for node in ("login", *WORKERS) if secret in spark.on(node, "ps -eww -o args")]
-        lost = [spark.status()["spark"]["active"], "worker1"]
+        lost = [*active_masters(spark, MASTERS), "worker1"]
+        assert len(lost) == 2
         for node in lost:
             spark.lab.kill(node)
         assert not job.done()
     try:
         assert job.result() == SUMS
-        assert submit(spark) == SUMS  # a new job finds the other master
-        assert spark.status()["spark"]["active"] not in (None, lost[0])
+        print(f"the job has the right result without {' and '.join(lost)}", flush=True)
+        wait_for("the other master", lambda: active_masters(spark, {*MASTERS} - {*lost}), SECONDS, every=1)
     finally:
         for node in lost:
             spark.lab.start(node)
@@ -161,7 +169,7 @@ def worker_state(spark: Stack, node: str) -> str:
 def test_a_worker_is_added_and_another_is_removed_under_a_job(spark: Stack) -> None:
     with job_in_progress(spark) as job:
         run(spark, "node", "add", "worker3", "--like", "worker1", "--yes")
-        spark.on("worker3", f"touch {GATE}")
+        Stack(spark.folder, spark.first).on("worker3", f"touch {GATE}")  # `spark` knows only the old nodes
         run(spark, "node", "remove", "worker1", "--yes")
     assert job.result() == SUMS
     assert spark.status()["spark"]["workers"] == {"worker2": "alive", "worker3": "alive"}

@@ -17,6 +17,9 @@ SETTINGS = {
     "spark.dynamicAllocation.enabled": "false",
     "spark.eventLog.enabled": "false",
     "spark.ui.enabled": "false",
+    # The job is too short to gain from Java's optimizing compiler.
+    "spark.driver.defaultJavaOptions": "-XX:TieredStopAtLevel=1",
+    "spark.executor.defaultJavaOptions": "-XX:TieredStopAtLevel=1",
 }
 
 with SparkContext(appName="cluster-check", conf=SparkConf().setAll(SETTINGS.items())) as context:

@@ -24,5 +24,5 @@ def wait_at_gate(rows: Iterable[tuple[int, int]]) -> Iterable[tuple[int, int]]:
 
 
 with SparkContext(appName="squares") as context:
-    squares = context.parallelize(range(COUNT), 16).map(lambda number: (number % 101, number * number))
-    print(json.dumps(sorted(squares.reduceByKey(add, 16).mapPartitions(wait_at_gate).collect())))
+    squares = context.parallelize(range(COUNT), 6).map(lambda number: (number % 101, number * number))
+    print(json.dumps(sorted(squares.reduceByKey(add, 6).mapPartitions(wait_at_gate).collect())))

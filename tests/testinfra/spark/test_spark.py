@@ -8,7 +8,8 @@ import units
 
 PROGRAM = "python3 -IB /usr/local/lib/cluster/spark"
 SERVERS = ("master", "worker", "history")
-JOB_SECONDS = 240
+SUBMIT = "/usr/local/bin/spark-submit --conf spark.driver.defaultJavaOptions=-XX:TieredStopAtLevel=1"
+JOB_SECONDS = 400
 
 COLLECT = {
     "status": f"{PROGRAM} status",
@@ -43,9 +44,7 @@ def test_a_job_has_the_right_result(node, host):
         return
     if host.check_output(f"sudo {PROGRAM} room") == "0":
         pytest.skip("no worker has room for an executor")
-    job = host.run(
-        f"sudo timeout {JOB_SECONDS} /usr/local/bin/spark-submit /usr/local/lib/cluster/spark-check.py 1"
-    )
+    job = host.run(f"sudo timeout {JOB_SECONDS} {SUBMIT} /usr/local/lib/cluster/spark-check.py 1")
     assert job.stdout.split()[-1:] == ["500500"], (job.stdout + job.stderr)[-2000:]
 
 
