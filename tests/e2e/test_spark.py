@@ -150,7 +150,7 @@ def test_the_other_master_takes_over(spark: Stack, turn: int) -> None:
 
 def test_a_worker_is_drained_under_a_job(spark: Stack) -> None:
     with job_in_progress(spark) as job, ThreadPoolExecutor() as pool:
-        draining = pool.submit(run, spark, "node", "drain", "worker2")
+        draining = pool.submit(run, spark, "node", "drain", "worker2", "--yes")
         wait_for("worker2 to stop", lambda: "deactivating" in worker_state(spark, "worker2"), SECONDS, every=1)
         for node in WORKERS:
             spark.on(node, f"touch {GATE}")
@@ -158,7 +158,7 @@ def test_a_worker_is_drained_under_a_job(spark: Stack) -> None:
     assert job.result() == SUMS
     assert spark.status()["spark"]["workers"] == {"worker1": "alive", "worker2": "drained"}
     assert worker_state(spark, "worker2") == "inactive"
-    run(spark, "node", "undrain", "worker2")
+    run(spark, "node", "undrain", "worker2", "--yes")
     assert spark.status()["spark"]["workers"] == dict.fromkeys(WORKERS, "alive")
 
 
@@ -169,7 +169,7 @@ def worker_state(spark: Stack, node: str) -> str:
 def test_a_worker_is_added_and_another_is_removed_under_a_job(spark: Stack) -> None:
     with job_in_progress(spark) as job:
         run(spark, "node", "add", "worker3", "--like", "worker1", "--yes")
-        Stack(spark.folder, spark.first).on("worker3", f"touch {GATE}")  # `spark` knows only the old nodes
+        spark.on("worker3", f"touch {GATE}")
         run(spark, "node", "remove", "worker1", "--yes")
     assert job.result() == SUMS
     assert spark.status()["spark"]["workers"] == {"worker2": "alive", "worker3": "alive"}
