@@ -18,6 +18,7 @@ ETCD_CLIENT, ETCD_SERVER = "etcd-client", "etcd-server"
 CONTROLLER_PACKAGE = "openipmi"  # has ipmi_sim, which the control machine runs for a lab
 SUDO, UPDATES = "sudo", "unattended-upgrades"
 
+JAVA, PROCPS = "default-jre-headless", "procps"
 PACKAGES = {
     "alertmanager": ("prometheus-alertmanager",),
     "audit": RSYSLOG,
@@ -75,7 +76,7 @@ PACKAGES = {
     "share_mounts": ("glusterfs-client",),
     "sites": (PYMYSQL,),
     "sites/files": ("rsync", SOCAT),
-    "spark": ("default-jre-headless", OPENSSL, "procps"),
+    "spark": (JAVA, OPENSSL, PROCPS),
     "ssh_trust": ("openssh-client",),  # on Debian 13, installing the server does not install the client
     "standby": (*MARIADB, PYMYSQL, TIME_ZONES),
     "web/apache": ("apache2",),
@@ -128,7 +129,7 @@ NAMES = Names(
 )
 IMAGE = LabImage(
     packages=(
-        *(AUTHORITIES, "dbus", "iproute2", "iputils-ping", "netbase", NFTABLES, "openssh-server", "procps"),
+        *(AUTHORITIES, "dbus", "iproute2", "iputils-ping", "netbase", NFTABLES, "openssh-server", PROCPS),
         *("python3", "python3-apt", SUDO, "systemd-sysv", UPDATES),
     )
 )

@@ -8,7 +8,7 @@ argument_specs:
       spark_checksum: {type: str, description: SHA-256 or SHA-512 of the archive.}
       spark_uid: {type: int, description: ID of the account and of the group C(spark).}
       spark_address: {type: str, description: Address at which this node's servers and jobs listen.}
-      spark_servers: {type: list, elements: str, choices: [master, worker, history], description: The servers of this node.}
+      spark_servers: {type: list, elements: str, description: 'The servers of this node, out of master, worker and history.'}
       spark_is_client: {type: bool, description: Whether jobs are submitted on this node.}
       spark_masters: {type: list, elements: str, description: Addresses of all masters.}
       spark_worker_addresses: {type: dict, description: 'On a master, the addresses of the workers that should be alive, by name.'}
