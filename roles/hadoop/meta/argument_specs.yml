@@ -12,8 +12,7 @@ argument_specs:
       hadoop_servers:
         type: list
         elements: str
-        choices: [namenode, zkfc, journalnode, datanode, resourcemanager, nodemanager]
-        description: The servers that run on this node.
+        description: The servers that run on this node, out of namenode, zkfc, journalnode, datanode, resourcemanager and nodemanager.
       hadoop_is_client: {type: bool, description: Whether the node gets the commands and C(/etc/hadoop/conf).}
       hadoop_nodes: {type: dict, description: 'For each kind of server, the address of each node, by its name in the inventory.'}
       hadoop_drained: {type: list, elements: str, description: Nodes whose NodeManager is not expected to run.}
