@@ -75,8 +75,14 @@
 - name: Set up Slurm
   ansible.builtin.import_playbook: slurm.yml
 
+- name: Set up Hadoop
+  ansible.builtin.import_playbook: hadoop.yml
+
 - name: Set up Kubernetes
   ansible.builtin.import_playbook: kubernetes.yml
+
+- name: Set up Spark
+  ansible.builtin.import_playbook: spark.yml
 
 - name: Collect logs
   ansible.builtin.import_playbook: logs.yml

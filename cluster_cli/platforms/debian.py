@@ -18,6 +18,7 @@ ETCD_CLIENT, ETCD_SERVER = "etcd-client", "etcd-server"
 CONTROLLER_PACKAGE = "openipmi"  # has ipmi_sim, which the control machine runs for a lab
 SUDO, UPDATES = "sudo", "unattended-upgrades"
 
+JAVA, PROCPS = "default-jre-headless", "procps"
 PACKAGES = {
     "alertmanager": ("prometheus-alertmanager",),
     "audit": RSYSLOG,
@@ -46,6 +47,7 @@ PACKAGES = {
     "garbd": ("galera-arbitrator-4",),
     "glusterfs": ("glusterfs-server",),
     "grafana": ("grafana",),
+    "hadoop": (JAVA, PROCPS),
     "group_replication": (*MYSQL, TIME_ZONES),
     "haproxy": (AUTHORITIES, "haproxy", SOCAT),
     "hardening": ("libpam-passwdqc", UPDATES),  # passwdqc rejects weak passwords
@@ -81,6 +83,7 @@ PACKAGES = {
     "slurm_compute/nvidia": ("libcuda1", "linux-headers-amd64", "nvidia-kernel-dkms", "nvidia-smi"),
     "slurm_controller": (MARIADB[1], "slurm-wlm-mysql-plugin", "slurmctld", "slurmdbd"),
     "slurm_controller/rest": ("slurm-wlm-jwt-plugin", "slurmrestd"),
+    "spark": (JAVA, OPENSSL, PROCPS),
     "ssh_trust": ("openssh-client",),  # on Debian 13, installing the server does not install the client
     "standby": (*MARIADB, PYMYSQL, TIME_ZONES),
     "web/apache": ("apache2",),
@@ -88,6 +91,7 @@ PACKAGES = {
     "web/php": ("php-{}",),  # for fpm, and for each extension
     "zookeeper": ("zookeeper",),
 }
+NOT_IN_12 = ("kubernetes", "slurm", "spark")  # the beginnings of the entries that need Debian 13
 MYSQL_USERS = ("backup/mysql", "group_replication", "replication/mysql")  # the entries with MySQL's server
 APACHE = Apache(
     program=PACKAGES["web/apache"][0],
@@ -133,7 +137,7 @@ NAMES = Names(
 )
 IMAGE = LabImage(
     packages=(
-        *(AUTHORITIES, "dbus", "iproute2", "iputils-ping", "netbase", NFTABLES, "openssh-server", "procps"),
+        *(AUTHORITIES, "dbus", "iproute2", "iputils-ping", "netbase", NFTABLES, "openssh-server", PROCPS),
         *("python3", "python3-apt", SUDO, "systemd-sysv", UPDATES),
     )
 )
@@ -196,7 +200,7 @@ DEBIAN_12 = replace(
     title="Debian 12",
     version_id="12",
     packages={
-        **{name: packages for name, packages in PACKAGES.items() if not name.startswith(("kubernetes", "slurm"))},
+        **{name: packages for name, packages in PACKAGES.items() if not name.startswith(NOT_IN_12)},
         "fencing/agent": ("fence-agents",),
         "fencing/agent:ipmilan": ("fence-agents", "ipmitool"),
         "fencing/sbd": ("fence-agents", SBD),

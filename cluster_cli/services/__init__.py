@@ -13,6 +13,7 @@ from cluster_cli.services.database.service import DATABASE
 from cluster_cli.services.database.standby import STANDBY
 from cluster_cli.services.distance import DISTANCE
 from cluster_cli.services.firewall.service import FIREWALL
+from cluster_cli.services.hadoop.service import HADOOP
 from cluster_cli.services.hardening.service import HARDENING
 from cluster_cli.services.keepalived import KEEPALIVED
 from cluster_cli.services.kubernetes.service import KUBERNETES
@@ -28,6 +29,7 @@ from cluster_cli.services.selinux import SELINUX
 from cluster_cli.services.shares.service import SHARES
 from cluster_cli.services.sites.service import SITES
 from cluster_cli.services.slurm.service import SLURM
+from cluster_cli.services.spark.service import SPARK
 from cluster_cli.services.ssh_trust import SSH_TRUST
 from cluster_cli.services.web.service import WEB
 
@@ -57,7 +59,9 @@ SERVICES: tuple[Service, ...] = (
     LOAD_BALANCER,
     KEEPALIVED,
     SLURM,
+    HADOOP,
     KUBERNETES,
+    SPARK,
     LOGS,
     MONITORING,
     GRAFANA,

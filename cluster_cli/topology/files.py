@@ -38,6 +38,10 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
     if isinstance(settings, Opentofu) and not exists(resolve_path(path, settings.module), folder=True):
         message, hint = f"there is no directory {settings.module}", "specify the directory of your module"
         yield Problem((topology.traits.section, "module"), message, hint)
+    if (archive := topology.hadoop and topology.hadoop.local_source) and not exists(
+        resolve_path(path, archive), folder=False
+    ):
+        yield Problem(("hadoop", "source"), f"there is no file {archive}", "specify Apache's binary archive")
     yield from site_hook_problems(topology, path)
     yield from repository_key_problems(topology, path)
     yield from error_page_problems(topology, path)
@@ -45,6 +49,10 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
     for field_path, name in kubernetes_files(topology):
         if not any(exists(resolve_path(path, name), folder=is_folder) for is_folder in (False, True)):
             yield Problem(field_path, f"there is no {name}", "specify an existing file or directory")
+    if (name := topology.spark.local_archive if topology.spark else "") and not exists(
+        resolve_path(path, name), folder=False
+    ):
+        yield Problem(("spark", "source"), f"there is no file {name}", "specify an existing archive")
     for field_path, name in certificate_files(topology):
         if not exists(resolve_path(path, name), folder=False):
             yield Problem(field_path, f"there is no file {name}", "specify an existing file")

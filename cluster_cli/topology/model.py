@@ -38,6 +38,7 @@ from cluster_cli.topology.fields import (
     Timezone,
     UserName,
 )
+from cluster_cli.topology.hadoop import Hadoop
 from cluster_cli.topology.kubernetes import Kubernetes
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.logs import Logs
@@ -52,6 +53,7 @@ from cluster_cli.topology.security import Access, Audit, Certificates, Firewall,
 from cluster_cli.topology.shares import Share
 from cluster_cli.topology.slo import Slo
 from cluster_cli.topology.slurm import Slurm
+from cluster_cli.topology.spark import Spark
 from cluster_cli.topology.web import Web
 
 
@@ -273,7 +275,9 @@ class Topology(Model):
         default=None, description="Failover of any service with Pacemaker and Corosync, with fencing."
     )
     slurm: Slurm | None = Field(default=None, description="A compute cluster with Slurm and Open MPI.")
+    hadoop: Hadoop | None = Field(default=None, description="HDFS and YARN, with automatic failover.")
     kubernetes: Kubernetes | None = Field(default=None, description="A Kubernetes cluster, set up by kubeadm.")
+    spark: Spark | None = Field(default=None, description="A standalone cluster of Apache Spark.")
     applications: dict[Name, Application] = Field(
         default={}, description="Your own applications that get connection settings from the cluster, by name."
     )

@@ -54,6 +54,7 @@ e2e/first: [keepalived, virtual_ips, haproxy, cluster_cli/operations/plan*, clus
 e2e/first_release: &takeover
   [managed_files, service_config, cluster_cli/runs/node_state/*, cluster_node/sent/state.py, cluster_cli/security/*]
 e2e/full_template: [cluster_cli/templates/topologies/full.yml]
+e2e/hadoop: [hadoop]
 e2e/host_systems: [ssh_trust, access, login_files, audit, selinux, roles/logs/*launcher*]
 e2e/killed_drills: *drills
 e2e/listed_machines: [cluster_cli/operations/machine_lists/*]
@@ -94,6 +95,7 @@ e2e/sites: *sites
 e2e/slurm: &slurm [slurm, slurm_controller, slurm_compute, cluster_cli/*/slurm*, cluster_cli/operations/bench/compute.py]
 e2e/slurm_machines: *slurm
 e2e/small: [access, ssh_trust, audit, logs, firewall, cluster_cli/security/access/*, cluster_cli/operations/logs/*]
+e2e/spark: [spark]
 e2e/standby: [standby, spare]
 e2e/stopped_lab: [cluster_cli/providers/*]
 e2e/tls: [certificates, cluster_cli/security/certificates/*, cluster_cli/operations/acme_certificates.py]

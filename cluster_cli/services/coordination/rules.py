@@ -3,9 +3,9 @@
 from collections import Counter
 from collections.abc import Iterator
 
+from cluster_cli.contract.coordination import ROOT_ACCOUNT
 from cluster_cli.contract.members import majority
 from cluster_cli.services.coordination.engines import ENGINES
-from cluster_cli.services.coordination.names import ROOT_ACCOUNT
 from cluster_cli.topology.coordination import Coordination
 from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.model import Topology
@@ -108,6 +108,10 @@ def check_supported_settings(topology: Topology) -> Iterator[Problem]:
                     message,
                     f"set `{ENGINES[service.engine].exclusive_setting}` instead",
                 )
+        for field in ("open_prefixes", "max_session") if service.engine != "zookeeper" else ():
+            if field in service.model_fields_set:
+                message = f"{service.engine} does not support `{field}`"
+                yield Problem(("coordination", name, field), message, "remove it, or set `engine: zookeeper`")
         for account, row in service.accounts.items():
             if service.engine == "zookeeper" and row.rights == "read":
                 message = (

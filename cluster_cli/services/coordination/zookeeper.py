@@ -3,7 +3,7 @@
 from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
-from cluster_cli.services.coordination.names import (
+from cluster_cli.contract.coordination import (
     ROOT_ACCOUNT,
     account_rows,
     certificate_name,
@@ -27,4 +27,6 @@ def zookeeper_vars(topology: Topology, name: str, service: Coordination, node: s
         "zookeeper_metrics_seconds": topology.monitoring.interval // SECOND if topology.monitoring else 0,
         "zookeeper_root_secret": password_name(name, ROOT_ACCOUNT),
         "zookeeper_accounts": account_rows(name, service),
+        "zookeeper_open_prefixes": list(service.open_prefixes),
+        "zookeeper_max_session_milliseconds": service.max_session,
     }

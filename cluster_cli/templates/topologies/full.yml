@@ -283,6 +283,8 @@ caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a
     persistence: snapshots # or `log` (store every write), or `off` (all data is lost if all nodes fail)
     min_replicas_to_write: 1
     backup: true # the backup nodes store snapshots, and test that they can be restored
+    # open_prefixes: [/spark/] # ZooKeeper only: keys that members and clients can use without an account
+    # max_session: 1m # ZooKeeper only: how long a silent client keeps its locks at most
     accounts: # `cluster secrets show cache_sessions.shop` shows the password
       shop: {keys: ["*"], rights: write} # or `read`; or `owner`, which also allows listing and deleting all keys
       # jobs: {commands: [CLIENT LIST]} # further commands that the rights do not include
@@ -374,6 +376,28 @@ coordination: # small stores for locks, leader elections and configuration
 #   mpi_config: |
 #     btl_tcp_links=2
 
+# hadoop: # without Kerberos; `cluster init --template hadoop` has a lab
+#   namenodes: [master1, master2]
+#   journalnodes: [master1, master2, login]
+#   datanodes: [worker1, worker2, worker3] # a node's `site` is its rack
+#   clients: [login]
+#   coordination: keeper # a ZooKeeper service with `accounts: {hadoop: {prefixes: [/hadoop/]}}`
+#   yarn:
+#     resourcemanagers: [master1, master2]
+#     nodemanagers: [worker1, worker2, worker3]
+#     memory: 24g # default: 80 %
+#     cores: 8 # default: all
+#   replication: 3
+#   directories: [/srv/disk1/hdfs, /srv/disk2/hdfs]
+#   dead_after: 10m # then a silent DataNode's blocks are copied again
+#   namenode_memory: 2g
+#   server_memory: 1g
+#   version: 3.5.0
+#   source: downloads/hadoop-3.5.0.tar.gz # or a URL; a lab needs none
+#   checksum: SHA512_OF_THE_ARCHIVE
+#   settings: {dfs.blocksize: 256m}
+#   backup: true # of the metadata
+
 # kubernetes: # needs Debian 13; `cluster init --template kubernetes` has a lab
 #   version: 1.33.4
 #   control_plane: [cp1, cp2, cp3]
@@ -407,6 +431,23 @@ coordination: # small stores for locks, leader elections and configuration
 #     uploads: {share: uploads, namespace: shop}
 #   drain_timeout: 10m
 #   backup: true
+
+# spark: # needs Debian 13; `cluster init --template spark` has a lab
+#   masters: [master1, master2]
+#   workers: [worker1, worker2]
+#   clients: [login] # where jobs are submitted
+#   coordination: keeper # a ZooKeeper service, which elects the active master
+#   history: {nodes: [login], directory: /srv/data/events, keep: 14d} # default: each client keeps its own
+#   version: 4.3.0
+#   source: downloads/spark-4.3.0-bin-hadoop3.tgz # or a URL; a lab needs none
+#   checksum: SHA512_OF_THE_ARCHIVE
+#   worker_cores: 8 # default: all
+#   worker_memory: 24g # default: all but 1 GiB
+#   server_memory: 1g
+#   uid: 185 # of the account and the group `spark`
+#   drain_timeout: 1m
+#   job_settings: {spark.executor.memory: 4g}
+#   server_settings: {spark.deploy.defaultCores: 8}
 
 # applications: # your own software; its nodes get addresses and passwords in /etc/cluster/applications/NAME
 #   shop:

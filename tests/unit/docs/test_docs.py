@@ -207,7 +207,8 @@ def test_the_picture_of_the_lab_is_up_to_date(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "template"), [("failover", "pacemaker"), ("kube", "kubernetes"), ("hpc", "slurm")]
+    ("name", "template"),
+    [("failover", "pacemaker"), ("kube", "kubernetes"), ("hpc", "slurm"), ("jobs", "spark"), ("lake", "hadoop")],
 )
 def test_the_picture_of_a_template_is_up_to_date(tmp_path: Path, name: str, template: str) -> None:
     for words in (

@@ -14,12 +14,14 @@ def test_the_templates_are_listed() -> None:
     assert templates.template_names() == [
         "drbd",
         "full",
+        "hadoop",
         "kubernetes",
         "lab",
         "lvs",
         "opentofu",
         "pacemaker",
         "slurm",
+        "spark",
         "web",
     ]
 

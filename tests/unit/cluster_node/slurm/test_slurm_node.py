@@ -15,7 +15,7 @@ KNOWN = [{"minor": minor, "uuid": f"GPU-{minor}", "name": "Stand-in GPU"} for mi
 def stand_in(tmp_path, monkeypatch, capsys):
     """Return a function that sets the GPUs which nvidia-smi reports. All device files exist."""
 
-    def output(_program, *arguments, seconds):
+    def output(_program, *arguments, **_limits):
         nvidia_smi.main(list(arguments), tmp_path / "gpus.json")
         return capsys.readouterr().out
 
