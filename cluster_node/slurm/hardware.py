@@ -28,7 +28,7 @@ def expected_gpus(known: Sequence[Row], found: Sequence[Row]) -> list[Row]:
 
 def look() -> Row:
     """Return the hardware, and the state of the driver."""
-    known = read_json(HARDWARE) if HARDWARE.exists() else {"memory": 0, "gpus": []}
+    known: Row = read_json(HARDWARE) if HARDWARE.exists() else {"memory": 0, "gpus": []}
     total = int(re.findall(r"MemTotal: *(\d+)", Path("/proc/meminfo").read_text())[0]) // 1024
     found, boot = gpus.discover(), Path("/proc/sys/kernel/random/boot_id").read_text().strip()
     lacks_driver = not found and not known["gpus"] and gpus.has_card()
@@ -39,6 +39,7 @@ def look() -> Row:
             "gpus": expected_gpus(known["gpus"], found),
         },
         "boot": boot,
+        "has_slurmd": HARDWARE.exists(),
         "lacks_driver": lacks_driver,
         "driver_boot": DRIVER_BOOT.read_text().strip() if DRIVER_BOOT.exists() else "",
         "driver_offered": lacks_driver and bool(command_output("apt-cache", "madison", "nvidia-kernel-dkms")),

@@ -13,6 +13,8 @@ hpl SIZE        run HPL on this node
 link NODE       measure MPI between this node and another
 """
 
+from collections.abc import Callable
+
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.steps import run_step
@@ -36,7 +38,7 @@ def register() -> Row:
 
 def main() -> None:
     """Execute the step that the command line names."""
-    steps = {
+    steps: dict[str, Callable[..., object]] = {
         "status": lambda: status.describe(read_json(SETTINGS)),
         "metrics": lambda: status.write_metrics(read_json(SETTINGS)),
         "answers": answers,

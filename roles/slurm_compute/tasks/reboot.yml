@@ -5,15 +5,15 @@
     - name: Stop new jobs on the node
       ansible.builtin.shell:
         cmd: touch /run/cluster-slurm-reboot && {{ __slurm_compute_command }} health
-        removes: /etc/cluster/slurm-compute.json
-      register: __slurm_compute_stopped
+      changed_when: true # it runs only before a reboot
+      when: __slurm_compute_found.has_slurmd
 
     - name: Wait for the node's jobs
       cluster.core.wait_for_work:
         command: "{{ __slurm_compute_command }} jobs"
         patience: "{{ slurm_compute_drain_seconds }}"
         hint: "{{ __slurm_compute_wait_hint }}"
-      when: __slurm_compute_stopped is changed
+      when: __slurm_compute_found.has_slurmd
 
     - name: Reboot for the GPU driver
       ansible.builtin.reboot:
