@@ -138,6 +138,15 @@ def test_a_job_is_right_although_the_active_master_and_a_worker_lose_power(spark
     assert run(spark, "up", "--no-verify").json["changed"] == 0
 
 
+def test_workers_return_after_all_servers_were_lost_at_once(spark: Stack) -> None:
+    """The masters come back with the workers' previous processes in their state."""
+    spark.settle(SECONDS)
+    for node in (*MASTERS, *WORKERS):
+        spark.on(node, "systemctl kill --signal=KILL cluster-spark-master cluster-spark-worker; true")
+    wait_for("the masters to be away", lambda: not spark.status()["spark"]["active"], 60)
+    spark.settle(SECONDS)
+
+
 @pytest.mark.parametrize("turn", [1, 2, 3])
 def test_the_other_master_takes_over(spark: Stack, turn: int) -> None:
     spark.settle(SECONDS)

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.drills import DrillClient, DrillTarget
 from cluster_cli.contract.members import Members
-from cluster_cli.services.spark.network import MASTER_PORT, NAME, WORKER_PORT
+from cluster_cli.services.spark.network import MASTER_PORT, NAME
 from cluster_cli.services.spark.status import STATUS
 from cluster_cli.services.spark.variables import unit
 from cluster_cli.topology.model import Topology
@@ -69,7 +69,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
         "spark/workers",
         (workers,),
         unit("worker"),
-        WORKER_PORT,
+        0,  # its port changes with each start
         clients=clients,
         needs_force="" if len(spark.workers) > 1 else "it has only one worker",
     )

@@ -9,7 +9,8 @@ from cluster_cli.topology.sources import Sources, node_sources, operator_sources
 from cluster_node.spark.pages import PAGE_PORTS, TLS_OFFSET
 
 NAME, SECTION = "spark", ("spark",)
-MASTER_PORT, WORKER_PORT = 7077, 7078
+MASTER_PORT = 7077
+WORKER_PORT, WORKER_PORTS = 7300, 20  # each start of a worker takes the next one; its unit says why
 # Each driver and each executor takes the next free port of a range.
 DRIVER_PORT, BLOCK_PORT, DRIVER_PAGE_PORT, RANGE_SIZE = 7100, 7200, 4040, 100
 
@@ -30,7 +31,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
             )
 
     yield from on(spark.masters, MASTER_PORT, "master", members)
-    yield from on(spark.workers, WORKER_PORT, "worker", members)
+    yield from on(spark.workers, WORKER_PORT, "worker", members, WORKER_PORTS)
     yield from on(job_nodes, DRIVER_PORT, "drivers", members, RANGE_SIZE)
     yield from on(job_nodes, BLOCK_PORT, "block managers", members, RANGE_SIZE)
     yield from on(job_nodes, DRIVER_PAGE_PORT, "pages of drivers", (), RANGE_SIZE)  # they have no TLS
