@@ -5,7 +5,6 @@ import re
 from collections.abc import Sequence
 from pathlib import Path
 
-from cluster_node.base.commands import command_output
 from cluster_node.base.files import read_json
 from cluster_node.slurm import gpus
 from cluster_node.slurm.tools import HARDWARE, Row
@@ -31,7 +30,6 @@ def look() -> Row:
     known: Row = read_json(HARDWARE) if HARDWARE.exists() else {"memory": 0, "gpus": []}
     total = int(re.findall(r"MemTotal: *(\d+)", Path("/proc/meminfo").read_text())[0]) // 1024
     found, boot = gpus.discover(), Path("/proc/sys/kernel/random/boot_id").read_text().strip()
-    lacks_driver = not found and not known["gpus"] and gpus.has_card()
     return {
         "hardware": {
             "cpus": len(re.findall(r"(?m)^processor\s", Path("/proc/cpuinfo").read_text())),
@@ -40,9 +38,8 @@ def look() -> Row:
         },
         "boot": boot,
         "has_slurmd": HARDWARE.exists(),
-        "lacks_driver": lacks_driver,
+        "lacks_driver": not found and not known["gpus"] and gpus.has_card(),
         "driver_boot": DRIVER_BOOT.read_text().strip() if DRIVER_BOOT.exists() else "",
-        "driver_offered": lacks_driver and bool(command_output("apt-cache", "madison", "nvidia-kernel-dkms")),
     }
 
 

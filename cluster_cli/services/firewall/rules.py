@@ -64,6 +64,13 @@ def ports_are_free(cluster: Cluster) -> Iterator[Problem]:
             reported.add(listener.path)
             ports = common_ports(listener.ports, conflicting.ports)
             message = f"{ports_of(ports, listener.node)} already used by {conflicting.description}"
+            if (
+                listener.process == "haproxy"
+                and not listener.address
+                and listener.path[:2] == conflicting.path[:2]
+            ):
+                is_service = listener.path[0] != "load_balancers"
+                message += ", and its entry in `load_balancers` has no single virtual IP" if is_service else ""
             yield Problem(listener.path, message, port_hint(listener, conflicting))
         by_port.setdefault(key, []).append(listener)
 

@@ -11,16 +11,17 @@
 - name: Install the driver, and reboot
   when: slurm_compute_gpu_driver and __slurm_compute_found.driver_boot in ('', __slurm_compute_found.boot)
   block:
-    - name: Stop if the distribution's driver is not offered
-      ansible.builtin.fail:
-        msg: >-
-          No repository of this node has NVIDIA's driver, which is not free software. Next: add the components contrib,
-          non-free and non-free-firmware to its sources of Debian, run `apt-get update` there, and repeat this command
-      when: __slurm_compute_found.lacks_driver and not __slurm_compute_found.driver_offered
-
-    - name: Install the driver
-      cluster.core.packages:
-        name: "{{ lookup('cluster.core.platform', 'packages', 'slurm_compute/nvidia') }}"
+    - name: Install the driver, or say where it is
+      block:
+        - name: Install the driver
+          cluster.core.packages:
+            name: "{{ lookup('cluster.core.platform', 'packages', 'slurm_compute/nvidia') }}"
+      rescue:
+        - name: Stop without the driver
+          ansible.builtin.fail:
+            msg: >-
+              {{ ansible_failed_result.msg }}. NVIDIA's driver is not free software. Next: check that the node's sources of
+              Debian have the components contrib, non-free and non-free-firmware
 
     - name: Record that a reboot is due
       cluster.core.managed_files:

@@ -3,13 +3,13 @@
 name: c-slurm
 provider: podman
 lab: {release: trixie}
-network: {subnet: 10.89.171.0/24}
+network: {subnet: 10.89.174.0/24}
 
 nodes:
   n[1:4]: {}
 
 load_balancers:
-  edge: {nodes: [n1, n2], virtual_ips: [{address: 10.89.171.100}]}
+  edge: {nodes: [n1, n2], virtual_ips: [{address: 10.89.174.100}]}
 
 databases:
   main:

@@ -14,7 +14,7 @@ from rich.console import Console, RenderableType
 
 from cluster_cli.base.events import TaskEnded
 from cluster_cli.commands.main import main
-from cluster_cli.commands.show import bench
+from cluster_cli.commands.show import bench, compute_bench
 from cluster_cli.commands.show.adopted import show_adopted
 from cluster_cli.commands.show.drill import drill_results
 from cluster_cli.commands.show.forecast import forecast_text
@@ -156,7 +156,18 @@ def test_the_sample_of_bench_is_current() -> None:
         "clients_on": None,
         **Measurement(loads, servers).document(),
     }
-    assert samples("how-to/bench.md", "text") == [terminal_text(bench.bench_result(document))]
+    assert samples("how-to/bench.md", "text")[0] == terminal_text(bench.bench_result(document))
+
+
+def test_the_sample_of_bench_for_compute_nodes_is_current() -> None:
+    common = {"cores": 2, "size": 1979, "error": ""}
+    nodes = [
+        common | {"node": "compute1", "gflops": 8.2, "memory_gb_per_second": 9.0, "slow": False},
+        common | {"node": "compute2", "gflops": 5.6, "memory_gb_per_second": 10.2, "slow": True},
+    ]
+    link = {"nodes": ["compute1", "compute2"], "latency_us": 37.9, "mb_per_second": 1160.3}
+    document = {"nodes": nodes, "links": [link | {"error": "", "slow": False}], "skipped": {}}
+    assert samples("how-to/bench.md", "text")[1] == terminal_text(compute_bench.bench_result(document))
 
 
 def test_the_sample_of_adopt_is_current(capsys: pytest.CaptureFixture[str]) -> None:
