@@ -2,7 +2,6 @@
 
 import os
 from collections.abc import Iterator
-from contextlib import suppress
 from pathlib import Path
 
 from cluster_node.base.commands import systemctl
@@ -22,8 +21,6 @@ WAIT_TIMEOUT = 20
 METADATA_DIR = ".glusterfs"  # GlusterFS's metadata directory in each brick
 UNKNOWN_BRICK_ERROR, BRICK_RUNS_ERROR = "destination brick is new", "Source brick must be stopped"
 MAX_RESETS = 3
-# GlusterFS 11 refuses to reset an empty directory that has these attributes.
-MARKED_ERROR, VOLUME_MARKS = "is already part of a volume", ("trusted.glusterfs.volume-id", "trusted.gfid")
 
 
 def prepare(settings: Settings) -> None:
@@ -124,12 +121,8 @@ def reset_brick(settings: Settings, share: Share) -> None:
             gluster("volume", "reset-brick", share.name, brick, brick, "commit", "force")
             return
         except RefusedError as error:
-            is_marked = MARKED_ERROR in str(error)
-            if not (is_marked or BRICK_RUNS_ERROR in str(error)) or attempt == MAX_RESETS:
+            if BRICK_RUNS_ERROR not in str(error) or attempt == MAX_RESETS:
                 raise
-            for name in VOLUME_MARKS if is_marked else ():
-                with suppress(OSError):
-                    os.removexattr(share.brick, name)
 
 
 def wait_for_data_brick(settings: Settings, share: Share) -> None:

@@ -11,6 +11,7 @@ from cluster_cli.providers.containers.engine_differences import Dialect
 LABEL = "io.cluster.runs-containers"
 VOLUMES = ("/var/lib/containerd",)  # overlayfs cannot be the upper layer of another overlayfs
 # kubelet insists on /dev/kmsg and on three settings of the kernel. It gets plain files, so the host is unchanged.
+# /dev/kmsg is a null device of its own: through a link, ProtectKernelLogs would hide /dev/null from a service.
 # The folder of the hierarchies becomes read-only, or else systemd would mount further ones, at the host's root.
 START_SCRIPT = r"""set -eu
 for folder in $(awk '$3 ~ /^cgroup2?$/ { print $2 }' /proc/mounts); do mount -o remount,bind,rw "$folder"; done
@@ -18,7 +19,7 @@ devices=/sys/fs/cgroup/devices/devices.allow
 [ ! -e $devices ] || mount --bind -o ro $devices $devices
 [ -e /sys/fs/cgroup/cgroup.controllers ] || mount -o remount,ro /sys/fs/cgroup
 mount --make-rshared /
-ln -sf /dev/null /dev/kmsg
+rm -f /dev/kmsg && mknod /dev/kmsg c 1 3
 for setting in vm/overcommit_memory=1 kernel/panic=10 kernel/panic_on_oops=1; do
   file=$(mktemp -p /run) && echo "${setting#*=}" >"$file"
   mount --bind "$file" "/proc/sys/${setting%=*}"
