@@ -42,7 +42,7 @@ def check_shares(topology: Topology, slurm: Slurm) -> Iterator[Problem]:
                 path, f'there is no "{name}" under shares', did_you_mean(name, topology.shares) or "add it"
             )
         elif missing := [node for node in nodes if node in topology.nodes and node not in share.mounting_nodes]:
-            message = f"the share is not mounted on {', '.join(missing)}"
+            message = f"the share {name} is not mounted on {', '.join(missing)}"
             yield Problem(path, message, f"add them to `shares.{name}.mount.nodes`")
         elif share.second_site:
             yield Problem(path, f"{name} is a read-only copy", f"use {share.second_site.of}")
