@@ -1,5 +1,6 @@
 # Two controllers, and two compute nodes, one of which is also the login node.
 # Services: slurm
+# Needs: podman
 name: c-slurm
 provider: podman
 lab: {release: trixie}
