@@ -56,6 +56,8 @@ class Role:
             If one is in use, `cluster up` asks, and then stops it.
         conflicts: The services that must not be in use when the role is set up. `cluster up` refuses otherwise.
         controls: The units that the role's server starts and stops itself. No run stops them.
+        mounts: The directories on which the role mounts a file system after the stage `base`. That stage leaves
+            out the packages that would write there, and their own roles install them.
     """
 
     name: str
@@ -67,6 +69,7 @@ class Role:
     conflicts: tuple[str, ...] = ()
     controls: tuple[str, ...] = ()
     collectors: tuple[str, ...] = ()
+    mounts: tuple[str, ...] = ()
 
 
 def no_items(*_: object) -> tuple[()]:

@@ -11,7 +11,7 @@ MARIADB = (MARIADB_BACKUP, "mariadb-client", "mariadb-server")
 MYSQL = ("mysql-client", "mysql-server", PYMYSQL)
 RSYSLOG = ("logrotate", "rsyslog", "rsyslog-relp")
 AUTHORITIES, NFTABLES, NGINX, RESTIC = "ca-certificates", "nftables", "nginx-light", "restic"
-E2FSPROGS, OPENSSL, SBD = "e2fsprogs", "openssl", "sbd"
+E2FSPROGS, OPENSSL, SBD, XFSPROGS = "e2fsprogs", "openssl", "sbd", "xfsprogs"
 IPTABLES, KEEPALIVED, KMOD = "iptables", "keepalived", "kmod"
 BUSYBOX, CRYPTOGRAPHY = "busybox-static", "python3-cryptography"
 ETCD_CLIENT, ETCD_SERVER = "etcd-client", "etcd-server"
@@ -38,7 +38,7 @@ PACKAGES = {
     "doorbell": (PYMYSQL,),
     "drbd": ("drbd-utils", KMOD),
     "drbd/ext4": (E2FSPROGS,),
-    "drbd/xfs": ("xfsprogs",),
+    "drbd/xfs": (XFSPROGS,),
     "etcd": (ETCD_CLIENT, ETCD_SERVER),
     "fencing/agent": ("fence-agents-{}",),  # for each agent, with "-" in place of "_"
     "fencing/sbd": ("fence-agents-sbd", SBD),
@@ -60,6 +60,8 @@ PACKAGES = {
     "lvs": ("ipvsadm", KEEPALIVED, KMOD),
     "memcached": ("memcached",),
     "memcached/sasl": ("libsasl2-modules", "sasl2-bin"),
+    "mounts/ext4": (E2FSPROGS,),
+    "mounts/xfs": (XFSPROGS,),
     "mysqld_exporter": ("prometheus-mysqld-exporter",),
     "nfs_ganesha": ("nfs-ganesha", "nfs-ganesha-gluster"),
     "nginx": (AUTHORITIES, NGINX, "libnginx-mod-stream"),

@@ -46,6 +46,8 @@ PACKAGES = {
     "hardening/apparmor": (),
     "keepalived": ("keepalived",),
     "logs": RSYSLOG,
+    "mounts/ext4": ("e2fsprogs",),
+    "mounts/xfs": ("xfsprogs",),
     "mysqld_exporter": ("mysqld_exporter",),
     "nginx": (AUTHORITIES, NGINX, "nginx-mod-stream"),
     "node_exporter": ("node-exporter",),  # from EPEL

@@ -22,6 +22,7 @@ from cluster_cli.services.logs.service import LOGS
 from cluster_cli.services.lvs_server import LVS_SERVER
 from cluster_cli.services.monitoring.grafana import GRAFANA
 from cluster_cli.services.monitoring.service import MONITORING
+from cluster_cli.services.mounts import MOUNTS
 from cluster_cli.services.network.service import NETWORK
 from cluster_cli.services.ntp import NTP
 from cluster_cli.services.pacemaker.service import PACEMAKER
@@ -34,6 +35,7 @@ from cluster_cli.services.ssh_trust import SSH_TRUST
 from cluster_cli.services.web.service import WEB
 
 SERVICES: tuple[Service, ...] = (
+    MOUNTS,
     BASE,
     NETWORK,
     SSH_TRUST,

@@ -44,6 +44,7 @@ from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.logs import Logs
 from cluster_cli.topology.machines import Libvirt, MachineSettings, Opentofu, Vsphere
 from cluster_cli.topology.monitoring import Monitoring
+from cluster_cli.topology.mounts import Mount, MountPoint
 from cluster_cli.topology.networks import Addresses, Networks, NodeInterface, Route
 from cluster_cli.topology.own_files import OwnFiles
 from cluster_cli.topology.pacemaker import Pacemaker
@@ -194,6 +195,11 @@ class Node(Model):
         default={},
         description="Extra disks of a lab node with its own kernel, by name. Each starts empty, and appears as "
         "`/dev/disk/by-id/lab-NAME`.",
+    )
+    mounts: dict[MountPoint, Mount] = Field(
+        default={},
+        description="Directories that get a disk of their own. The services whose data lies there do not start "
+        "without it.",
     )
     machine: MachineSettings = Field(
         default_factory=MachineSettings,

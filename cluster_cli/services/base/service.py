@@ -1,9 +1,11 @@
 """Declare the base service, which sets up host names, packages, kernel settings and units on every node."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from cluster_cli.base.keys import hexadecimal_key, ssh_private_key
 from cluster_cli.contract.declarations import SecretDeclaration, Target
+from cluster_cli.contract.mounts import roles_with_data
 from cluster_cli.contract.secret_names import MACHINE_OWNER, OPERATOR_KEY
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.base import kernel_rules, machine_rules, node_rules, platform_rules, repository_rules
@@ -32,6 +34,8 @@ MACHINE_OWNER_SECRET = SecretDeclaration(
 
 def on_node_last(cluster: Cluster, node: str, roles: Sequence[Role]) -> Iterator[Role]:
     """Yield the role `base` for every node. This role installs all roles' packages and stops unneeded units."""
+    late = {user.name for role in roles for path in role.mounts for user in roles_with_data(cluster, node, path)}
+    roles = [replace(role, packages=()) if role.name in late else role for role in roles]
     variables = base_vars(cluster.topology, cluster.access, node, roles)
     removable = [unit for service in cluster.services for unit in service.stop_if_removed]
     if not cluster.topology.load_balancers:  # like the other engines; see `allowed_units`

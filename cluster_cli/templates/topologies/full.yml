@@ -36,6 +36,9 @@ lab: # only for podman and docker
 # nodes: {db1: {release: sid}}
 # A lab node can be a virtual machine with its own kernel, and can then have extra disks. For example:
 # nodes: {db1: {kernel: own, memory: 2g, cpus: 2, disks: {data: {size: 4g}}}}
+# A directory of any node can have its own disk. The services whose data lies there do not start without it. For example:
+# nodes: {db1: {mounts: {/var/lib/mysql: {disk: /dev/disk/by-id/wwn-0x62, type: xfs, options: noatime, units: [report]}}}}
+# To mount a file system that exists, add its UUID, as in {uuid: 0f6c1d52-7c1e-4b7a-9a43-5d0e8f2b6c11}.
 
 # The providers that create virtual machines. Only the section that `provider` names is used.
 # libvirt:

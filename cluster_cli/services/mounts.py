@@ -1,0 +1,89 @@
+"""Declare the disks that nodes mount for directories. The stage is the first, before a package writes there."""
+
+import re
+from collections.abc import Iterator
+
+from cluster_cli.contract.disks import DiskUse
+from cluster_cli.contract.kernels import KernelNeed
+from cluster_cli.contract.members import Members
+from cluster_cli.contract.mount_status import mount_status
+from cluster_cli.contract.mounts import filesystem_uuid, mount_point_problems, mount_row, overlap
+from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.topology.model import Topology
+from cluster_cli.topology.mounts import Mount
+from cluster_cli.topology.problems import Problem
+
+LAB_DISKS = "/dev/disk/by-id/lab-"
+UNSTABLE_NAME = re.compile(r"/dev/((sd|vd|xvd|hd|ubd)[a-z]+|nvme[0-9np]+|dm-|md|loop|mapper/mpath[a-z]+)[0-9]*")
+WORLDWIDE_NAME = re.compile(r"/dev/disk/by-id/(wwn-|scsi-3|dm-uuid-mpath-|nvme-eui\.).+")
+
+
+def mounts(topology: Topology) -> Iterator[tuple[str, str, Mount]]:
+    """Yield all mounts, each with its node and its directory."""
+    return ((name, *item) for name, node in topology.nodes.items() for item in node.mounts.items())
+
+
+def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
+    """Yield the role of a node with mounts."""
+    rows = [
+        mount_row(cluster, node, mount.disk, directory, mount, filesystem_uuid(cluster.topology, node, directory))
+        for directory, mount in cluster.topology.nodes[node].mounts.items()
+    ]
+    if rows:
+        yield Role("mounts", {"mounts_filesystems": rows}, tuple({f"mounts/{row['type']}": 0 for row in rows}))
+
+
+def disks(topology: Topology) -> Iterator[DiskUse]:
+    """Yield the disks."""
+    for node, directory, mount in mounts(topology):
+        uuid = mount.uuid or filesystem_uuid(topology, node, directory)
+        yield DiskUse(node, mount.disk, f"the directory {directory}", (mount.type, uuid))
+
+
+def check_disks(topology: Topology) -> Iterator[Problem]:
+    """Report disks that may be others after a reboot, that a lab lacks, or that would be mounted twice."""
+    owners: dict[tuple[str, str], str] = {}
+    for node, directory, mount in mounts(topology):
+        path, disk, place = ("nodes", node, "mounts", directory, "disk"), mount.disk, f"{node}:{directory}"
+        other = owners.setdefault(("" if WORLDWIDE_NAME.fullmatch(disk) else node, disk), place)
+        if UNSTABLE_NAME.fullmatch(disk):
+            yield Problem(path, f"{disk} can be another disk after a reboot", "use its name in /dev/disk/by-id")
+        elif other != place:
+            yield Problem(path, f"this disk is also mounted as {other}", "give each directory its own disk")
+        elif topology.traits.chooses_kernels and disk.removeprefix(LAB_DISKS) not in topology.nodes[node].disks:
+            hint = f"with `disks: {{data: {{size: 1g}}}}`, a node of a lab has {LAB_DISKS}data"
+            yield Problem(path, f"{node} has no disk {disk}", hint)
+
+
+def check_directories(topology: Topology) -> Iterator[Problem]:
+    """Report mount points of the operating system, and those that lie in another."""
+    for node, directory, _ in mounts(topology):
+        path = ("nodes", node, "mounts", directory)
+        yield from mount_point_problems(path, directory)
+        for outer in (
+            name for name in topology.nodes[node].mounts if name < directory and overlap(name, directory)
+        ):
+            yield Problem(path, f"lies in the mount {outer}", "use directories that lie side by side")
+
+
+def members(topology: Topology) -> Iterator[Members]:
+    """Yield what is lost with a lab node, whose disks are deleted with it."""
+    for name, node in topology.nodes.items() if topology.traits.chooses_kernels else ():
+        if node.mounts:
+            lost = f"the files in {', '.join(node.mounts)}"
+            yield Members("disks of", name, (name,), needed=0, local_data={name: lost})
+
+
+MOUNTS = Service(
+    name="mounts",
+    title="Mount disks",
+    roles=("mounts",),
+    on_node=on_node,
+    rules=(check_disks, check_directories),
+    kernels=lambda topology: [
+        KernelNeed("a mount", [name for name, node in topology.nodes.items() if node.mounts])
+    ],
+    disks=disks,
+    members=members,
+    status=(mount_status("mounts", lambda topology, node: topology.nodes[node].mounts),),
+)

@@ -1,0 +1,111 @@
+"""Prepare block devices for mounting. Usage: prepare STEP FILESYSTEMS
+
+  check     refuse a device or a directory with other data; list the names of the units, and drop-ins to remove
+  format    make a file system on each empty device
+
+FILESYSTEMS is the role's variable `mounts_filesystems`, as JSON. No step erases a device.
+"""
+
+import json
+import os
+import re
+import stat
+import tempfile
+from glob import escape, glob
+from typing import Any
+
+from cluster_node.base.commands import command_output, run
+from cluster_node.base.disks import describe_disk
+from cluster_node.base.errors import RefusedError
+from cluster_node.base.steps import run_step
+
+Row = dict[str, Any]
+UNITS = "/etc/systemd/system"
+# Discarding the blocks of a large network device can take very long.
+MKFS_OPTIONS = {"ext4": ("-q", "-E", "nodiscard", "-U", "{}"), "xfs": ("-q", "-K", "-m", "uuid={}")}
+
+
+def unit_name(path: str) -> str:
+    """Return the name that systemd gives to a path, without a suffix. See systemd.unit(5), "String escaping"."""
+    return re.sub(r"[^A-Za-z0-9:_./]", lambda match: f"\\x{ord(match[0]):02x}", path[1:]).replace("/", "-")
+
+
+def is_mounted(row: Row) -> bool:
+    """Return whether the device is mounted. Raises RefusedError if mounting it would hide data."""
+    if not (directory := row.get("directory")) or not os.path.lexists(directory):
+        return False
+    if os.path.realpath(directory) != directory or not os.path.isdir(directory):
+        raise RefusedError(f"{directory} is a file, or is reached through a link; name a real directory")
+    sources = command_output("findmnt", "--noheadings", "--output", "SOURCE", "--mountpoint", directory).split()
+    if sources and os.path.realpath(sources[-1]) != os.path.realpath(row["device"]):
+        raise RefusedError(f"{directory} is mounted from {sources[-1]}, not {row['device']}; unmount it first")
+    if not sources and (names := sorted(os.listdir(directory))):
+        raise RefusedError(
+            f"{directory} is not empty (it has {names[0]}), and a mount would hide that. Stop what uses the "
+            "directory, move its content away, run `cluster up --only` with this stage, and move it back"
+        )
+    return bool(sources)
+
+
+def is_empty(row: Row) -> bool:
+    """Return whether a device is empty. Raises RefusedError unless it is that, or has its file system."""
+    device, disk = row["device"], describe_disk(row["device"])
+    if [row["type"], row["uuid"]] in disk["signatures"]:
+        return False
+    if disk["obstacle"]:
+        raise RefusedError(f"{device} {disk['obstacle']}, and was not changed; see: lsblk")
+    if disk["signatures"]:
+        found = " and ".join(f"{kind} {uuid}".strip() for kind, uuid in disk["signatures"])
+        raise RefusedError(
+            f"{device} has {found} on it, and was not changed. To mount a file system with its data, set its "
+            f"`type` and `uuid`. To destroy the data, run on this node: wipefs --all {device}"
+        )
+    return True
+
+
+def check(text: str) -> Row:
+    """Return each mount with the names of its units, and the drop-ins of units that no longer need a mount."""
+    rows, left_over = [], []
+    for row in json.loads(text):
+        if not is_mounted(row) and os.path.exists(row["device"]):  # in check mode, its provider may not run yet
+            is_empty(row)
+        if row.get("directory"):
+            name = unit_name(row["directory"])
+            drop_ins = [f"{UNITS}/{unit}.d/40-{name}.conf" for unit in row.get("units") or ()]
+            left_over += sorted({*glob(f"{UNITS}/*.d/40-{escape(name)}.conf")} - {*drop_ins})
+            rows.append(
+                {**row, "unit": f"{name}.mount", "escaped": unit_name(row["device"]), "drop_ins": drop_ins}
+            )
+    return {"mounts": rows, "left_over": left_over}
+
+
+def make_filesystem(row: Row) -> None:
+    """Make a file system that looks like the empty directory which it will replace."""
+    run(f"mkfs.{row['type']}", *(word.format(row["uuid"]) for word in MKFS_OPTIONS[row["type"]]), row["device"])
+    root = tempfile.mkdtemp(dir="/run")
+    try:
+        run("mount", "-t", row["type"], row["device"], root)
+        if os.path.isdir(f"{root}/lost+found"):  # MySQL and others initialise only an empty directory
+            os.rmdir(f"{root}/lost+found")
+        if os.path.isdir(row.get("directory") or ""):
+            before = os.stat(row["directory"])
+            os.chown(root, before.st_uid, before.st_gid)
+            os.chmod(root, stat.S_IMODE(before.st_mode))
+    finally:
+        command_output("umount", root)
+        os.rmdir(root)
+
+
+def format_all(text: str) -> Row:
+    """Make the missing file systems. Return the result for the module `run_program`."""
+    actions = []
+    for row in json.loads(text):
+        if not is_mounted(row) and is_empty(row):
+            make_filesystem(row)
+            actions.append(f"format {row['device']} with {row['type']}")
+    return {"actions": actions, "diff": ""}
+
+
+def main() -> None:
+    """Execute the step that the command line names."""
+    run_step(__doc__, {"check": check, "format": format_all})

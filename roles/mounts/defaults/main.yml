@@ -1,0 +1,3 @@
+---
+# meta/argument_specs.yml describes the fields.
+mounts_filesystems: []
