@@ -6,6 +6,11 @@
   tasks:
     - name: Undo all changes that are recorded on the node
       cluster.core.undo:
+      when: san_target_name is not defined
+
+    - name: Undo the changes on the iSCSI target, now that the other nodes have unmounted its LUNs
+      cluster.core.undo:
+      when: san_target_name is defined
 
     - name: Remove the additional Python
       ansible.builtin.command:

@@ -36,6 +36,9 @@
 - name: Collect records of logins and commands
   ansible.builtin.import_playbook: audit.yml
 
+- name: Set up the SAN
+  ansible.builtin.import_playbook: san.yml
+
 - name: Run coordination services
   ansible.builtin.import_playbook: coordination.yml
 

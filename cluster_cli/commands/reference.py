@@ -91,6 +91,11 @@ databases:
     through: edge
     schemas: [shop, slurm]
     accounts: {shop: {schemas: [shop]}, slurm: {schemas: [slurm], rights: owner}}""",
+    "san": """\
+san:
+  array: {iqn: "iqn.2001-05.com.example:array", portals: [10.0.0.201, 10.0.0.202], user: shop, password: chap}
+  luns:
+    reports: {wwid: 3600a098038303053453f463045727a6b, mount: {node: web2, directory: /srv/reports}}""",
     "pacemaker": """\
 pacemaker:
   nodes: [lb1, lb2, web1]

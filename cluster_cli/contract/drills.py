@@ -8,6 +8,7 @@ from cluster_cli.contract.document import Document
 from cluster_cli.contract.members import Members
 from cluster_cli.topology.fields import url_host
 
+DRILL_FOLDER = ".cluster-drill"  # in the root of a file system
 MIN_VOTERS = 3  # the smallest number of voting nodes that tolerates the failure of one node
 
 
@@ -78,6 +79,21 @@ def web_client(name: str, scheme: str, address: str, port: int, **settings: obje
     location = url_host(address) + ("" if (scheme, port) in (("http", 80), ("https", 443)) else f":{port}")
     values = {"scheme": scheme, "address": address, "port": port, "host": address, **settings}
     return DrillClient(f"{name} at {location}", "drill.web", values)
+
+
+def group_files_client(group: str, directory: str, nodes: tuple[str, ...]) -> DrillClient:
+    """Return the client that writes to the file system of a group of Pacemaker, on the node that has it."""
+    return DrillClient(
+        f"files of group {group}",
+        "pacemaker.drill",
+        {"group": group, "folder": f"{directory}/{DRILL_FOLDER}"},
+        nodes=nodes,
+        follows_service=True,
+        writes=True,
+        lasting=True,
+        catch_up_seconds=10,
+        control="pacemaker.drill",
+    )
 
 
 @dataclass(frozen=True)

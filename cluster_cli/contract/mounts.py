@@ -14,7 +14,7 @@ UNIT_SUFFIXES = (".service", ".socket", ".timer", ".path", ".target")
 # These roles belong to a service with data, but do not use its directories. Most must report a missing disk.
 WITHOUT_DATA = (
     *("doorbell", "garbd", "node_exporter", "mysqld_exporter", "blackbox_exporter"),
-    *("backup_source", "backup_files", "share_mounts", "slurm_compute"),
+    *("backup_source", "backup_files", "share_mounts", "slurm_compute", "san"),
 )
 JOBS = {"backup": ("cluster-backup@",)}  # units that use a role's data, but do not always run
 SYSTEM_TREES = ("/bin", "/boot", "/dev", "/etc", "/lib", "/proc", "/run", "/sbin", "/sys", "/usr")

@@ -75,6 +75,8 @@ PACKAGES = {
     "redis/server": ("{}-server",),
     "replication/mariadb": (*MARIADB, PYMYSQL, SOCAT, TIME_ZONES),
     "replication/mysql": (*MYSQL, TIME_ZONES),
+    "san": (KMOD, "multipath-tools", "open-iscsi"),
+    "san_target": (KMOD, "python3-rtslib-fb"),
     "selinux": ("policycoreutils-python-utils",),
     "share_mounts": ("glusterfs-client",),
     "sites": (PYMYSQL,),

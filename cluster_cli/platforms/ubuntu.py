@@ -41,6 +41,7 @@ NAMES = replace(
     rsyslog_profile="/etc/apparmor.d/cluster-rsyslogd",
     crash_reporter="apport",
 )
+KERNEL_PARTS = ("drbd", "san_target")
 UBUNTU_24 = replace(
     DEBIAN_13,
     release="noble",
@@ -51,8 +52,8 @@ UBUNTU_24 = replace(
     has_been_run=False,
     upgrades_in_place=False,
     packages={
-        # The package with DRBD's module depends on the flavour of the kernel.
-        **{name: packages for name, packages in DEBIAN_12.packages.items() if not name.startswith("drbd")},
+        # The package with these modules depends on the flavour of the kernel.
+        **{name: packages for name, packages in DEBIAN_12.packages.items() if not name.startswith(KERNEL_PARTS)},
         "pacemaker": (*PACKAGES["pacemaker"][:-1], "resource-agents-extra"),
     },
     lacks=frozenset({*MYSQL_USERS, "redis:valkey", "redis/server:valkey"}),

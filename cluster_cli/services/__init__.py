@@ -26,6 +26,7 @@ from cluster_cli.services.mounts import MOUNTS
 from cluster_cli.services.network.service import NETWORK
 from cluster_cli.services.ntp import NTP
 from cluster_cli.services.pacemaker.service import PACEMAKER
+from cluster_cli.services.san.service import SAN
 from cluster_cli.services.selinux import SELINUX
 from cluster_cli.services.shares.service import SHARES
 from cluster_cli.services.sites.service import SITES
@@ -47,6 +48,7 @@ SERVICES: tuple[Service, ...] = (
     NTP,
     CERTIFICATES,
     AUDIT,
+    SAN,
     COORDINATION,
     DATABASE,
     SITES,

@@ -110,6 +110,10 @@ class Fencing(Model):
     ipmi: Controllers | None = Field(default=None, description="Management controllers that speak IPMI.")
     redfish: Controllers | None = Field(default=None, description="Management controllers that speak Redfish.")
     sbd: Sbd | None = Field(default=None, description="A watchdog on every member, with or without shared disks.")
+    scsi: bool = Field(
+        default=False,
+        description="Whether SCSI reservations lock a member out of the groups' LUNs of the section `san`.",
+    )
     agents: dict[Name, Agent] = Field(default={}, description="Devices with any other fence agent, by name.")
     levels: Annotated[tuple[Level, ...], Field(max_length=9)] = Field(
         default=(),

@@ -50,6 +50,7 @@ from cluster_cli.topology.own_files import OwnFiles
 from cluster_cli.topology.pacemaker import Pacemaker
 from cluster_cli.topology.playbooks import Playbook
 from cluster_cli.topology.repositories import Repository
+from cluster_cli.topology.san import San
 from cluster_cli.topology.security import Access, Audit, Certificates, Firewall, Hardening
 from cluster_cli.topology.shares import Share
 from cluster_cli.topology.slo import Slo
@@ -277,6 +278,7 @@ class Topology(Model):
     coordination: dict[Name, Coordination] = Field(
         default={}, description="Coordination services (etcd or ZooKeeper), by name."
     )
+    san: San | None = Field(default=None, description="Disks that nodes reach by iSCSI, over several paths.")
     pacemaker: Pacemaker | None = Field(
         default=None, description="Failover of any service with Pacemaker and Corosync, with fencing."
     )

@@ -23,6 +23,8 @@ from cluster_cli.topology.fields import (
     text_or_number,
 )
 from cluster_cli.topology.networks import SeparateNetworkName
+from cluster_cli.topology.san import lun_device
+from cluster_node.san.existing import DEVICE_PREFIX
 
 ADDRESS_AGENT = "ocf:heartbeat:IPaddr2"
 UNIT = r"[A-Za-z0-9_][A-Za-z0-9_.@-]*"
@@ -104,9 +106,18 @@ class Filesystem(Model):
         description="What to mount: a disk that the nodes share, or an NFS export. It is not formatted.",
     )
     drbd: Name | None = Field(default=None, description="The entry of `drbd` to mount, instead of `device`.")
+    lun: Name | None = Field(
+        default=None,
+        description="The entry of `san.luns` to mount, instead of `device`. It is formatted if empty.",
+    )
     directory: AbsolutePath = Field(description="Mount point.")
     type: Word = Field(default="ext4", description="Type of the file system.")
     options: Word | None = Field(default=None, description="Mount options, separated by commas.")
+
+    @property
+    def source(self) -> str | None:
+        """Return what to mount, unless that is a resource of DRBD."""
+        return lun_device(self.lun) if self.lun else self.device
 
 
 class ResourceGroup(Model):
@@ -204,6 +215,12 @@ class Pacemaker(Model):
     def moving_groups(self) -> dict[str, ResourceGroup]:
         """Return the groups that run on one node at a time."""
         return {name: group for name, group in self.groups.items() if group.clone is None}
+
+    @property
+    def lun_devices(self) -> dict[str, str]:
+        """Return the device of each group whose file system is on a LUN of the section `san`."""
+        sources = {name: group.filesystem.source for name, group in self.groups.items() if group.filesystem}
+        return {name: source for name, source in sources.items() if source and source.startswith(DEVICE_PREFIX)}
 
     @property
     def addresses(self) -> dict[tuple[str, ...], IPAddress]:

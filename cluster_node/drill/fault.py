@@ -69,6 +69,7 @@ FAULTS: "dict[str, Fault]" = {
     "job": Fault(jobs.run_altered, jobs.run_normally),
     "stop": Fault(units.stop, units.start),
     "cut": Fault(packets.cut, packets.remove_tables),
+    "blackhole": Fault(packets.add_blackholes, packets.remove_blackholes),
     "lose": Fault(packets.drop_randomly, packets.remove_tables),
     "delay": Fault(delay.begin, delay.end),
     "fill": Fault(disk.fill, do_nothing),

@@ -103,6 +103,24 @@ def remove_tables(_request: Mapping[str, Any]) -> None:
             run("nft", "delete", "table", table_family, TABLE)
 
 
+def blackhole_rules(request: Mapping[str, Any]) -> list[tuple[str, ...]]:
+    """Return the routing rules that drop TCP packets to the port `peer_port` of the addresses in `to`."""
+    port = str(int(request["peer_port"]))
+    return [("to", address, "ipproto", "tcp", "dport", port, "blackhole") for address in request["to"]]
+
+
+def add_blackholes(request: Mapping[str, Any]) -> None:
+    """Drop packets silently. Unlike `cut`, this also works in a kernel without nftables."""
+    for rule in blackhole_rules(request):
+        run("ip", "rule", "add", *rule)
+
+
+def remove_blackholes(request: Mapping[str, Any]) -> None:
+    """Remove the routing rules, if they exist."""
+    for rule in blackhole_rules(request):
+        command_output("ip", "rule", "delete", *rule)
+
+
 def list_interfaces() -> list[str]:
     """Return the interfaces that have an IPv4 address, except the loopback interface."""
     rows = command_output("ip", "-o", "-4", "address", "show").splitlines()

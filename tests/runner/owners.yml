@@ -39,6 +39,7 @@ e2e/databases: [database, galera, group_replication, replication, doorbell, hapr
 e2e/databases_mysql: [database, replication, mysql]
 e2e/delayed: [replication]
 e2e/disk_drills: &drills [cluster_*/*drill*, cluster_cli/control/faults.py]
+e2e/disks: [mounts, cluster_cli/contract/mount*, cluster_cli/*/disks.py]
 e2e/dnf: [packages, preparation, cluster_cli/platforms/dnf_repositories.py, cluster_cli/operations/additional_python.py]
 e2e/drains: [keepalived, virtual_ips]
 e2e/drbd: [drbd, cluster_cli/*/pacemaker/drbd*, cluster_cli/*/disks.py, cluster_cli/control/pacemaker/files.py]
@@ -86,6 +87,7 @@ e2e/provider_vsphere: [cluster_cli/providers/virtual/*, cluster_cli/providers/vs
 e2e/random_drills: *drills
 e2e/release_upgrade: [upgrade, cluster_cli/operations/upgrade/*]
 e2e/repositories: [cluster_cli/*/repositor*.py, roles/base/*/repositor*]
+e2e/san: [san, san_target, mounts, cluster_cli/*/pacemaker/fenc*]
 e2e/second_release: *takeover
 e2e/server_systems: [cluster_cli/platforms/*, tests/server_files.py]
 e2e/share_sites: [shares, cluster_node/sites/shares/*]

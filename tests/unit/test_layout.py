@@ -29,7 +29,7 @@ TESTED_IN_SCENARIO = {  # roles that are tested in another role's Molecule scena
     "spare": "replication",  # a spare node has hardly any software
     "standby": "backup",  # it uses the same nodes
 }
-NEEDS_OWN_KERNEL = ("lvs", "lvs_server", "mounts")  # containers cannot run them; drills in tests/e2e apply them
+NEEDS_OWN_KERNEL = ("lvs", "lvs_server", "mounts", "san", "san_target")  # drills in tests/e2e apply them
 # These roles need a lab that can fence, so the conformance suite and the drills test them.
 NEEDS_FENCING = ("corosync", "drbd", "fencing", "pacemaker", "quorum_device")
 # Molecule's nodes cannot create cgroups, so the conformance suite applies these roles.

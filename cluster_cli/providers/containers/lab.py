@@ -180,10 +180,11 @@ class Lab:
         self._remove(containers, list(containers))
         return removed + network.remove_networks(self.engine, self.name)
 
-    def stop(self, notify: Notify) -> list[str]:
+    def stop(self, notify: Notify, last: str = "") -> list[str]:
         """Shut down all running nodes, and keep their containers. Return the names of these nodes.
 
-        The nodes stop at the same time, so that none of them takes over the work of another.
+        The nodes stop at the same time, so that none of them takes over the work of another. Only the node
+        `last` waits for the others.
         """
         controllers.stop(self.name)  # or else fencing could start a node again
         containers = self._existing_containers()
@@ -201,7 +202,9 @@ class Lab:
                 notify(name, f"killed, because it did not shut down within {SHUTDOWN_SECONDS} s")
 
         with ThreadPoolExecutor(len(running) or 1) as pool:
-            list(pool.map(shut_down, running))
+            list(pool.map(shut_down, [name for name in running if name != last]))
+        if last in running:
+            shut_down(last)
         return running
 
     def remove(self, nodes: Sequence[str], notify: Notify) -> None:

@@ -44,7 +44,8 @@ class Containers(Provider):
         return self.lab.down(notify)
 
     def shut_down(self, notify: Notify) -> list[str]:
-        return self.lab.stop(notify)
+        san = self.workspace.topology.san  # the other nodes need its target to unmount their LUNs
+        return self.lab.stop(notify, san.target.node if san and san.target else "")
 
     def power_off(self, node: str) -> None:
         self.lab.kill(node)

@@ -19,6 +19,8 @@ from cluster_cli.topology.platforms import platform_of
 # Galera. One node with a bad link can then break up the whole Galera group. To make such breakups rarer, this
 # setting keeps the timeout constant for the first six retransmissions.
 LINEAR_RETRANSMISSION = {"net.ipv4.tcp_thin_linear_timeouts": 1}
+# sbd adds a bit to the value of the role `hardening` when it starts, so that would never stay in effect.
+SBD_KEYS = {"kernel.sysrq": 184}
 
 
 def base_vars(topology: Topology, access: Access, name: str, roles: Sequence[Role]) -> dict[str, Any]:
@@ -78,7 +80,9 @@ def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
     in_galera = any(
         database.mode == "galera" and name in database.voters for database in topology.databases.values()
     )
-    return {**nonlocal_bind, **(LINEAR_RETRANSMISSION if in_galera else {}), **topology.system.sysctl}
+    pacemaker = topology.pacemaker
+    sbd = SBD_KEYS if pacemaker and pacemaker.fencing.sbd and name in pacemaker.nodes else {}
+    return {**nonlocal_bind, **(LINEAR_RETRANSMISSION if in_galera else {}), **sbd, **topology.system.sysctl}
 
 
 def allowed_units(topology: Topology, node: str, roles: Sequence[Role]) -> list[str]:

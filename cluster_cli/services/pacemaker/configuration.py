@@ -58,7 +58,7 @@ def group_members(
     """Yield the resources of a group, in the order in which they start."""
     if disk := group.filesystem:
         params = {
-            "device": drbd.device(topology, disk.drbd) if disk.drbd else disk.device,
+            "device": drbd.device(topology, disk.drbd) if disk.drbd else disk.source,
             "directory": disk.directory,
             "fstype": disk.type,
             **({"options": disk.options} if disk.options else {}),

@@ -7,8 +7,10 @@ from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet
 from cluster_cli.topology.fencing import Agent, Controller, Controllers, Fencing, Sbd
 from cluster_cli.topology.fields import SECOND, url_host
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.pacemaker import Pacemaker
+from cluster_cli.topology.san import reservation_key
 
-IPMI, REDFISH, SBD = "ipmi", "redfish", "sbd"  # the names by which `levels` lists these devices
+IPMI, REDFISH, SBD, SCSI = "ipmi", "redfish", "sbd", "scsi"  # the names by which `levels` lists these devices
 WATCHDOG = "watchdog"  # Pacemaker demands this ID for fencing by sbd without disks
 IPMI_AGENTS = tuple(f"fence_{name}" for name in ("ipmilan", "ipmilanplus", "idrac", "imm", "ilo3", "ilo4", "ilo5"))
 UNFENCING_AGENTS = ("fence_scsi", "fence_mpath")  # they lock a node out of a disk until it is let in again
@@ -16,6 +18,7 @@ WITHOUT_POWER_SWITCH = (*UNFENCING_AGENTS, "fence_kdump", "fence_heuristics_ping
 SCRIPT_FORMS = {"password": "password", "passwd": "password", "snmp_priv_passwd": "snmp_priv_passwd"}
 PASSWORD_FOLDER = "/etc/cluster/fencing/passwords"  # the role `fencing` writes these two folders
 IPMITOOL_FOLDER = "/etc/cluster/fencing/ipmitool"
+MPATHPERSIST = "/usr/local/lib/cluster/san-mpathpersist"  # the role `san` writes it
 
 LAB_USER, LAB_SECRET = "fence", "lab_controllers"
 LAB_PORTS = range(62300, 65300)  # above the ports that Linux gives to clients
@@ -59,6 +62,7 @@ def devices(topology: Topology) -> list[Device]:
         *(controller_devices(REDFISH, fencing.redfish, members) if fencing.redfish else ()),
         *(agent_device(name, agent) for name, agent in fencing.agents.items()),
         *([sbd_device(fencing.sbd, members)] if fencing.sbd else ()),
+        *([scsi_device(topology.pacemaker)] if topology.pacemaker and fencing.scsi else ()),
     ]
 
 
@@ -116,6 +120,13 @@ def with_secrets(device: Device, secrets: Mapping[str, str]) -> Device:
             params[f"{SCRIPT_FORMS[parameter]}_script"] = f"/bin/cat {PASSWORD_FOLDER}/{secret}"
     others = {parameter: secret for parameter, secret in secrets.items() if parameter not in in_files}
     return replace(device, params=params, files=tuple(in_files.values()), secrets=others)
+
+
+def scsi_device(pacemaker: Pacemaker) -> Device:
+    """Return the device that removes a member's key from the groups' LUNs, which then refuse its writes."""
+    keys = {node: reservation_key(node) for node in pacemaker.nodes}
+    params = {"devices": ",".join(sorted({*pacemaker.lun_devices.values()})), "mpathpersist_path": MPATHPERSIST}
+    return Device("fence-scsi", SCSI, "fence_mpath", keys, params)
 
 
 def sbd_seconds(sbd: Sbd) -> int:

@@ -11,6 +11,7 @@ from cluster_cli.services.pacemaker.fence_devices import (
     IPMI,
     REDFISH,
     SBD,
+    SCSI,
     WATCHDOG,
     WITHOUT_POWER_SWITCH,
     devices,
@@ -21,8 +22,10 @@ from cluster_cli.topology.addresses import cluster_subnet
 from cluster_cli.topology.fencing import Agent, Controllers
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.pacemaker import Pacemaker
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 from cluster_cli.topology.walks import networks
+from cluster_node.san.existing import DEVICE_PREFIX
 
 PATH = ("pacemaker", "fencing")
 SECRET_PARAMETER = re.compile(r"(.*_)?(password|passwd|secret|secret_key|token|api_?key|community|kg)")
@@ -39,6 +42,19 @@ def rules(topology: Topology) -> Iterator[Problem]:
     if topology.pacemaker:
         for rule in (check_members, check_controllers, check_agents, check_names, check_levels, check_sbd):
             yield from rule(topology)
+        yield from check_scsi(topology.pacemaker)
+
+
+def check_scsi(pacemaker: Pacemaker) -> Iterator[Problem]:
+    """Check that reservations protect every file system, wherever they count as a success alone."""
+    fencing, protected = pacemaker.fencing, pacemaker.lun_devices
+    others = [name for name, group in pacemaker.groups.items() if group.filesystem and name not in protected]
+    if fencing.scsi and not protected:
+        hint = "give a group `filesystem: {lun: NAME, ...}`, or remove it"
+        yield Problem((*PATH, SCSI), "no group has a LUN on which a member could be locked out", hint)
+    elif fencing.scsi and others and (not fencing.levels or (SCSI,) in fencing.levels):
+        message = f"a member that is locked out of the LUNs could still write to the file system of {others[0]}"
+        yield Problem((*PATH, SCSI), message, "fence by power or with sbd instead")
 
 
 def check_members(topology: Topology) -> Iterator[Problem]:
@@ -191,3 +207,7 @@ def check_sbd(topology: Topology) -> Iterator[Problem]:
             "the watchdog would reset healthy nodes while Corosync waits for the quorum device",
             f"set `timeout: {needed}s`, or add `disks`",
         )
+    is_on_lun = any(disk.startswith(DEVICE_PREFIX) for disk in sbd.disks)
+    if topology.pacemaker.quorum_device and is_on_lun and sbd_seconds(sbd) < needed:
+        message = "sbd would not trust the quorum device, and would reset all members while the SAN is down"
+        yield Problem(path, message, f"set `timeout: {needed}s`")

@@ -86,6 +86,8 @@ def levels(fencing: Fencing, found: list[Device], node: str) -> list[Level]:
 def properties(fencing: Fencing) -> dict[str, object]:
     """Return the cluster properties of fencing."""
     values: dict[str, object] = {"stonith-action": fencing.action}
+    if fencing.scsi:  # a member that learns of its fencing restarts, and so releases its addresses
+        values["fence-reaction"] = "panic"
     if fencing.delay:
         values["priority-fencing-delay"] = f"{fencing.delay}ms"
     if fencing.sbd and not fencing.sbd.disks:

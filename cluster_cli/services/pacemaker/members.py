@@ -4,14 +4,13 @@ from collections.abc import Iterator
 from functools import partial
 
 from cluster_cli.contract.document import Document
-from cluster_cli.contract.drills import DrillClient, DrillTarget, web_client
+from cluster_cli.contract.drills import DrillTarget, group_files_client, web_client
 from cluster_cli.contract.members import Members, is_node_healthy, majority
 from cluster_cli.services.pacemaker.status import STATUS
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.pacemaker import Pacemaker
 from cluster_node.pacemaker.state import MEMBER_STATES
 
-DRILL_FOLDER = ".cluster-drill"
 REMOVAL_HINT = "a quorum needs three members, or two and a `quorum_device`; add one first"
 
 
@@ -70,20 +69,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
         if group.address and group.ports:
             clients.append(web_client(f"group {name}", "tcp", str(group.address), group.ports[0]))
         if group.filesystem:
-            settings = {"group": name, "folder": f"{group.filesystem.directory}/{DRILL_FOLDER}"}
-            clients.append(
-                DrillClient(
-                    f"files of group {name}",
-                    "pacemaker.drill",
-                    settings,
-                    nodes=nodes.nodes,
-                    follows_service=True,
-                    writes=True,
-                    lasting=True,
-                    catch_up_seconds=10,
-                    control="pacemaker.drill",
-                )
-            )
+            clients.append(group_files_client(name, group.filesystem.directory, nodes.nodes))
         # No unit and no port is declared: after a fault, the drill would start that unit behind Pacemaker's back.
         yield DrillTarget(
             f"pacemaker/{name}",

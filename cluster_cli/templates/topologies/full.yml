@@ -312,6 +312,26 @@ coordination: # small stores for locks, leader elections and configuration
     quota: 2g # the size limit of the data, beyond which writes fail; for ZooKeeper, use `memory: 512m` instead
     backup: true # the backup nodes store snapshots, and test that they can be restored
 
+# Disks that nodes reach by iSCSI, over several paths.
+# san:
+#   array: # or `target: {node: store1, networks: [storage, cluster]}`, which `cluster` sets up; its LUNs have a `size:`
+#     iqn: iqn.2001-05.com.example:array
+#     portals: [10.0.3.200, 10.0.0.200] # one for each path
+#     port: 3260
+#     user: shop # for CHAP
+#     password: chap_password # the name of a secret
+#     target_user: array # for mutual CHAP
+#     target_password: array_password
+#   luns:
+#     reports: {wwid: 3600a098038303053453f463045727a6b, mount: {node: app1, directory: /srv/reports}}
+#     shared: {wwid: 3600a098038303053453f463045727a6c} # without `mount`, it is for Pacemaker
+#   initiators: {app1: "iqn.2001-05.com.example:app1"} # default: derived from the names of the cluster and the node
+#   iscsi_options: {node.session.queue_depth: 64} # your own settings of iscsid.conf
+#   multipath_config: | # your own sections for multipath.conf
+#     defaults {
+#       polling_interval 2
+#     }
+
 # pacemaker: # keeps any service running on one of several nodes; `cluster init --template pacemaker` has a lab
 #   nodes: [app1, app2] # three or more, or two with a quorum device
 #   quorum_device: lb1
@@ -329,6 +349,7 @@ coordination: # small stores for locks, leader elections and configuration
 #     agents:
 #       pdu: {agent: fence_apc_snmp, plugs: {app1: "1", app2: "2"}, options: {ip: 10.0.9.9}}
 #     sbd: {watchdog: /dev/watchdog, softdog: false, disks: [/dev/disk/by-id/wwn-0x60], timeout: 30s}
+#     scsi: false # true locks a member out of the groups' LUNs, with SCSI reservations
 #     levels: [[ipmi], [pdu], [sbd]] # the order in which they are tried
 #     action: reboot # or "off"
 #     delay: 0s # the head start of the node with more resources
@@ -347,7 +368,7 @@ coordination: # small stores for locks, leader elections and configuration
 #       clone: {promotable: true}
 #   groups: # each runs on one node
 #     files:
-#       filesystem: {drbd: files, directory: /srv/files, type: ext4} # or `device:` for a shared disk
+#       filesystem: {drbd: files, directory: /srv/files, type: ext4} # or `lun:` of `san`, or `device:` for a shared disk
 #       address: 10.0.0.110
 #       service: nginx
 #       ports: [80]

@@ -16,6 +16,7 @@ from cluster_cli.services.load_balancer.lvs.alerts import lvs_alerts
 from cluster_cli.services.monitoring.alerts import rule_groups
 from cluster_cli.services.pacemaker.drbd.declarations import alerts as drbd_alerts
 from cluster_cli.services.pacemaker.service import PACEMAKER
+from cluster_cli.services.san.service import SAN
 from cluster_cli.services.sites.service import SITES
 from cluster_cli.services.slurm.service import SLURM
 from cluster_cli.services.spark.service import SPARK
@@ -106,6 +107,7 @@ EXPORTER = 'cluster_unit_active{instance="rep1",unit="cluster-cache-metrics"}'
 API_SERVER = 'cluster_kubernetes_server_up{{instance="{}",server="kube-apiserver"}}'
 OWN_CERTIFICATE = 'cluster_kubernetes_certificate_{}_seconds{{instance="n1",name="kubernetes-admin"}}'
 LINK = 'cluster_pacemaker_link_up{{instance="n1",node="n2",link="{}"}}'
+SAN_PATH = 'cluster_san_path_up{{instance="n1",lun="web",portal="{}"}}'
 PEER_COPY = 'node_drbd_disk_state_is_up_to_date{instance="n1",device="drbd0",node="remote"}'
 OWN_ROLE = 'node_drbd_node_role_is_primary{instance="n1",device="drbd0",node="local"}'
 HAS_MAJORITY = redis("sentinel", redis_up=1, redis_sentinel_master_ckquorum_status=1)
@@ -590,6 +592,18 @@ CASES: tuple[Case, ...] = (
     Case("SparkServerDown", *single_series("cluster_spark_server_up", 0, 1, instance="n1", server="master")),
     Case("SparkWorkerLost", *single_series("cluster_spark_worker_alive", 0, 1, node="n3")),
     Case("SparkApplicationsWaiting", *single_series("cluster_spark_applications_waiting", 1, 0)),
+    Case(
+        "SanPathDown",
+        {SAN_PATH.format("a"): constant(0), SAN_PATH.format("b"): constant(1)},
+        {SAN_PATH.format("a"): constant(1), SAN_PATH.format("b"): constant(1)},
+        {"instance": "n1", "portal": "a"},
+    ),
+    Case(
+        "SanLunUnreachable",
+        {SAN_PATH.format("a"): constant(0), SAN_PATH.format("b"): constant(0)},
+        {SAN_PATH.format("a"): constant(0), SAN_PATH.format("b"): constant(1)},
+        {"instance": "n1", "lun": "web"},
+    ),
     Case("DrbdSplitBrain", *single_series("cluster_drbd_split_brain", 1, 0, resource="data")),
     Case(
         "DrbdNotReplicated",
@@ -802,6 +816,8 @@ def all_groups() -> list[dict[str, Any]]:
     site_rules += [alert.as_rule() for alert in SLURM.alerts(slurm, failover.monitoring)]
     spark = parse(FAILOVER.with_name("spark.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in SPARK.alerts(spark, failover.monitoring)]
+    san = parse(FAILOVER.with_name("san.yml").read_text(encoding="utf-8"))
+    site_rules += [alert.as_rule() for alert in SAN.alerts(san, failover.monitoring)]
     replicated = parse(FAILOVER.with_name("drbd.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in drbd_alerts(replicated, failover.monitoring)]
     site_rules += [alert.as_rule() for alert in lvs_alerts(parse(LVS.read_text(encoding="utf-8")), urgent=30)]

@@ -30,6 +30,8 @@ def test_every_role_of_every_service_is_tested() -> None:
         "lvs",
         "lvs_server",
         "mounts",
+        "san",
+        "san_target",
     }  # by drills in tests/e2e, because their nodes are too slow for the suite
     assert {role for service in SERVICES for role in service.roles} - tested == {"selinux"}  # needs EL
 

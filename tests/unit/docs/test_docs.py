@@ -208,7 +208,14 @@ def test_the_picture_of_the_lab_is_up_to_date(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(
     ("name", "template"),
-    [("failover", "pacemaker"), ("kube", "kubernetes"), ("hpc", "slurm"), ("jobs", "spark"), ("lake", "hadoop")],
+    [
+        ("failover", "pacemaker"),
+        ("kube", "kubernetes"),
+        ("hpc", "slurm"),
+        ("jobs", "spark"),
+        ("lake", "hadoop"),
+        ("store", "san"),
+    ],
 )
 def test_the_picture_of_a_template_is_up_to_date(tmp_path: Path, name: str, template: str) -> None:
     for words in (

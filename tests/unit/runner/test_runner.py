@@ -61,7 +61,11 @@ def test_every_role_and_node_program_belongs_to_a_group_that_make_test_runs():
     product = [file for file in checkout_files() if file.startswith(("roles/", "cluster_node/"))]
     product = [file for file in product if "/selinux/" not in file]  # only a drill has the time to build a policy
     # Only a drill has the time to boot nodes with their own kernel.
-    product = [file for file in product if not {"drbd", "lvs", "lvs_server", "mounts"} & {*file.split("/")}]
+    product = [
+        file
+        for file in product
+        if not {"drbd", "lvs", "lvs_server", "mounts", "san", "san_target"} & {*file.split("/")}
+    ]
     assert not [file for file in product if file not in owned and not file.endswith((".md", "__init__.py"))]
 
 

@@ -20,6 +20,7 @@ def test_the_templates_are_listed() -> None:
         "lvs",
         "opentofu",
         "pacemaker",
+        "san",
         "slurm",
         "spark",
         "web",

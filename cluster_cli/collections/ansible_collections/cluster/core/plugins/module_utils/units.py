@@ -23,6 +23,8 @@ UNIT_OR_DROP_IN = rf"{FOLDER}/([^/]+\.(?:service|socket|timer|path))(?:\.d/.*)?$
 SYSTEM_SERVICES = r"(systemd-.+|apt-daily.*|dnf-.+|auditd|chronyd?|crond?|nftables|ntp|ntpsec|rsyslog|sshd?)\.\w+"
 # kubelet would start the pods again, and cluster-pods needs containerd to stop them.
 STOP_FIRST = ("kubelet.service", "cluster-pods.service")
+# cluster-san detaches the disks that other services use, and needs the two daemons for that.
+STOP_LAST = ("cluster-san.service", "iscsid.service", "multipathd.service")
 VERBS = {"enabled": "enable", "disabled": "disable", "masked": "mask"}
 
 
@@ -59,6 +61,10 @@ class Units:
         The state directories of the installed units below /var/lib are deleted.
         """
         names = [*self.started, *self.installed]
+        names = [
+            *(name for name in names if name not in STOP_LAST),
+            *(name for name in STOP_LAST if name in names),
+        ]
         first = [name for name in STOP_FIRST if name in names]
         for name in [*first, *(name for name in names if name not in first)]:
             if self.exists(name):

@@ -1,0 +1,1 @@
+"""The programs of the roles `san` and `san_target`."""
