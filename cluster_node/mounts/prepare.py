@@ -1,7 +1,7 @@
 """Prepare block devices for mounting. Usage: prepare STEP FILESYSTEMS
 
-  check     refuse a device or a directory with other data; list the names of the units, and drop-ins to remove
-  format    make a file system on each empty device
+  check     refuse a directory with data; list the names of the units, and drop-ins to remove
+  format    make a file system on each empty device, and refuse a device with other data
 
 FILESYSTEMS is the role's variable `mounts_filesystems`, as JSON. No step erases a device.
 """
@@ -67,8 +67,7 @@ def check(text: str) -> Row:
     """Return each mount with the names of its units, and the drop-ins of units that no longer need a mount."""
     rows, left_over = [], []
     for row in json.loads(text):
-        if not is_mounted(row) and os.path.exists(row["device"]):  # in check mode, its provider may not run yet
-            is_empty(row)
+        is_mounted(row)
         if row.get("directory"):
             name = unit_name(row["directory"])
             drop_ins = [f"{UNITS}/{unit}.d/40-{name}.conf" for unit in row.get("units") or ()]

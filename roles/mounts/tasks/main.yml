@@ -1,5 +1,5 @@
 ---
-- name: Check that no data would be erased or hidden
+- name: Check that no data would be hidden
   cluster.core.run_program:
     source: "{{ __mounts_source }}"
     arguments: [check, "{{ mounts_filesystems | to_json }}"]
