@@ -39,6 +39,9 @@
 - name: Set up the SAN
   ansible.builtin.import_playbook: san.yml
 
+- name: Set up Ceph
+  ansible.builtin.import_playbook: ceph.yml
+
 - name: Run coordination services
   ansible.builtin.import_playbook: coordination.yml
 

@@ -70,7 +70,8 @@ nodes:
     interfaces:
       bond0: {bond: [eno1, eno2], network: cluster}
       bond0.20: {vlan: 20, link: bond0, network: storage}
-    routes: [{to: 172.16.0.0/12, via: 10.0.0.1}]""",
+    routes: [{to: 172.16.0.0/12, via: 10.0.0.1}]
+  store[1:3]: {address: 10.0.0.41, addresses: {storage: 10.0.3.41}, osd_disks: [/dev/vg0/ceph]}""",
     "system": "system: {release: trixie, timezone: UTC, packages: [tcpdump], sysctl: {net.core.somaxconn: 4096}}",
     "time": "time: {servers: [lb1, lb2], upstream: [ntp.example.com]}",
     "load_balancers": """\
@@ -112,6 +113,13 @@ slurm:
   state: files
   home: files
   accounting: {database: main}""",
+    "ceph": """\
+ceph:
+  monitors: ["store[1:3]"]
+  osds: ["store[1:3]"]
+  images: {data: {size: 100g, mount: {node: web2, path: /srv/data}}}
+  s3: {nodes: [store1, store2], through: edge, accounts: {shop: {buckets: [pictures]}}}
+  settings: {osd: {osd_memory_target: 8G}}""",
     "hadoop": f"""\
 coordination:
   keeper: {{engine: zookeeper, nodes: [lb1, lb2, web1], accounts: {{hadoop: {{prefixes: [/hadoop/]}}}}}}

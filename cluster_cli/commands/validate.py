@@ -20,13 +20,14 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
     "FILE:LINE:COLUMN: FIELD: PROBLEM (SOLUTION)". The exit code is 2 if there are any problems.
 
     If the nodes are at several sites, the command also warns about each service that
-    would not survive the loss of one site.
+    would not survive the loss of one site. It also warns if the cluster's own Ceph has all its backups.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.render.load import TopologyError
     from cluster_cli.render.sites import site_risks
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
+    from cluster_cli.services.ceph.own_backups import own_backups_warning
     from cluster_cli.services.ntp import no_upstream_warning
     from cluster_cli.topology.walks import server_certificates
 
@@ -56,7 +57,9 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
         ]
         click.echo(json.dumps({"schema_version": 1, "valid": False, "problems": rows}, indent=1))
         context.exit(int(Exit.USAGE))
-    if warning := no_upstream_warning(workspace.topology):
+    for warning in filter(
+        None, (no_upstream_warning(workspace.topology), own_backups_warning(workspace.topology))
+    ):
         click.echo(f"warning: {warning}", err=True)
     risks = site_risks(workspace.topology)
     for risk in risks:

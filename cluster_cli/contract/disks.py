@@ -13,12 +13,16 @@ class DiskUse:
     Attributes:
         purpose: What the disk is for, in messages, such as "DRBD resource data".
         signature: The type and the UUID that wipefs(8) shows once the role has formatted the disk.
+        uuid_secret: The secret that has the UUID, if the topology does not determine it.
+        hint: What to do if the disk cannot be used, other than choosing another.
     """
 
     node: str
     device: str
     purpose: str
     signature: tuple[str, str]
+    uuid_secret: str = ""
+    hint: str = ""
 
     @property
     def name(self) -> str:

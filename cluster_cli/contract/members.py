@@ -67,6 +67,8 @@ class Members:
         balanced: Whether load balancers send requests to the nodes. A drained node gets no requests.
         drained_by: The stage that stops the group's work on a drained node, and moves it to the other nodes. A
             drained node need not be healthy in such a group, and a primary can be drained.
+        evacuated_by: The stage that moves the data from the nodes in the variable `cluster_leaving_nodes` to the
+            others. `cluster node remove` runs it first. Use it if a drain leaves the data in place.
         impact: For each node, a description of the effect on clients while the node is upgraded. The
             description need not mention that writes or virtual IPs move to another node.
         local_data: For each node, a description of the data that exists only on its disk.
@@ -93,6 +95,7 @@ class Members:
     addresses: tuple[str, ...] = ()
     balanced: bool = False
     drained_by: str = ""
+    evacuated_by: str = ""
     impact: Mapping[str, str] = field(default_factory=dict)
     local_data: Mapping[str, str] = field(default_factory=dict)
     removal_hint: str = ""

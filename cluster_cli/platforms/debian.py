@@ -31,6 +31,13 @@ PACKAGES = {
     "base/locales": ("locales",),
     "base/time_zones": (TIME_ZONES,),
     "blackbox_exporter": ("prometheus-blackbox-exporter",),
+    "ceph": ("ceph-common",),
+    "ceph/fuse": ("ceph-fuse",),
+    "ceph/mds": ("ceph-mds",),
+    "ceph/mgr": ("ceph-mgr",),
+    "ceph/mon": ("ceph-mon",),
+    "ceph/osd": ("ceph-osd",),
+    "ceph/rgw": ("radosgw",),
     "certificates": (CRYPTOGRAPHY,),
     "corosync": ("corosync",),
     "corosync/device": ("corosync-qdevice", OPENSSL),
@@ -95,7 +102,7 @@ PACKAGES = {
     "web/php": ("php-{}",),  # for fpm, and for each extension
     "zookeeper": ("zookeeper",),
 }
-NOT_IN_12 = ("kubernetes", "slurm", "spark")  # the beginnings of the entries that need Debian 13
+NOT_IN_12 = ("ceph", "kubernetes", "slurm", "spark")  # the beginnings of the entries that need Debian 13
 MYSQL_USERS = ("backup/mysql", "group_replication", "replication/mysql")  # the entries with MySQL's server
 APACHE = Apache(
     program=PACKAGES["web/apache"][0],

@@ -7,6 +7,7 @@ from cluster_cli.services.audit import AUDIT
 from cluster_cli.services.backup.service import BACKUP
 from cluster_cli.services.base.service import BASE
 from cluster_cli.services.caches.service import CACHES
+from cluster_cli.services.ceph.service import CEPH
 from cluster_cli.services.certificates.service import CERTIFICATES
 from cluster_cli.services.coordination.service import COORDINATION
 from cluster_cli.services.database.service import DATABASE
@@ -49,6 +50,7 @@ SERVICES: tuple[Service, ...] = (
     CERTIFICATES,
     AUDIT,
     SAN,
+    CEPH,
     COORDINATION,
     DATABASE,
     SITES,

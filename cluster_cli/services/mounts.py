@@ -9,12 +9,11 @@ from cluster_cli.contract.members import Members
 from cluster_cli.contract.mount_status import mount_status
 from cluster_cli.contract.mounts import filesystem_uuid, mount_point_problems, mount_row, overlap
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.topology.disks import LAB_DISK, UNSTABLE_NAME
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.mounts import Mount
 from cluster_cli.topology.problems import Problem
 
-LAB_DISKS = "/dev/disk/by-id/lab-"
-UNSTABLE_NAME = re.compile(r"/dev/((sd|vd|xvd|hd|ubd)[a-z]+|nvme[0-9np]+|dm-|md|loop|mapper/mpath[a-z]+)[0-9]*")
 WORLDWIDE_NAME = re.compile(r"/dev/disk/by-id/(wwn-|scsi-3|dm-uuid-mpath-|nvme-eui\.).+")
 
 
@@ -50,8 +49,8 @@ def check_disks(topology: Topology) -> Iterator[Problem]:
             yield Problem(path, f"{disk} can be another disk after a reboot", "use its name in /dev/disk/by-id")
         elif other != place:
             yield Problem(path, f"this disk is also mounted as {other}", "give each directory its own disk")
-        elif topology.traits.chooses_kernels and disk.removeprefix(LAB_DISKS) not in topology.nodes[node].disks:
-            hint = f"with `disks: {{data: {{size: 1g}}}}`, a node of a lab has {LAB_DISKS}data"
+        elif topology.traits.chooses_kernels and disk.removeprefix(LAB_DISK) not in topology.nodes[node].disks:
+            hint = f"with `disks: {{data: {{size: 1g}}}}`, a node of a lab has {LAB_DISK}data"
             yield Problem(path, f"{node} has no disk {disk}", hint)
 
 

@@ -10,10 +10,12 @@ from cluster_cli.topology.applications import Application
 from cluster_cli.topology.backup import Backup
 from cluster_cli.topology.base import Model, NodeList, Weight
 from cluster_cli.topology.caches import Cache
+from cluster_cli.topology.ceph import Ceph
 from cluster_cli.topology.coordination import Coordination
 from cluster_cli.topology.databases import Database
 from cluster_cli.topology.disks import MAX_DISKS, Disk
 from cluster_cli.topology.distance import Distance
+from cluster_cli.topology.drbd import DevicePath
 from cluster_cli.topology.fields import (
     Address,
     FilePath,
@@ -194,8 +196,13 @@ class Node(Model):
     )
     disks: Annotated[dict[Name, Disk], Field(max_length=MAX_DISKS)] = Field(
         default={},
-        description="Extra disks of a lab node with its own kernel, by name. Each starts empty, and appears as "
-        "`/dev/disk/by-id/lab-NAME`.",
+        description="Extra disks of a lab node, by name. Each starts empty, and appears as "
+        "`/dev/disk/by-id/lab-NAME`. In a container, that is a file, which only Ceph can use.",
+    )
+    osd_disks: tuple[DevicePath, ...] = Field(
+        default=(),
+        description="Disks, partitions or logical volumes for Ceph, if the node is one of `ceph.osds`. They must "
+        "be empty. Use names that stay the same after a reboot, such as those in /dev/disk/by-id.",
     )
     mounts: dict[MountPoint, Mount] = Field(
         default={},
@@ -255,8 +262,8 @@ class Topology(Model):
     networks: Networks = Field(
         default_factory=Networks,
         description="Additional networks. `management` is for SSH, statistics and monitoring. `service` is for "
-        "frontends and virtual IPs. `storage` is for DRBD, and `compute` for MPI. Without additional networks, "
-        "all traffic uses the main network, which the section `network` defines.",
+        "frontends and virtual IPs. `storage` is for Ceph and DRBD, and `compute` for MPI. Without additional "
+        "networks, all traffic uses the main network, which the section `network` defines.",
     )
     ssh: Ssh = Field(default_factory=Ssh, description="SSH access to the nodes.")
     lab: Lab = Field(default_factory=Lab, description="Settings of lab nodes.")
@@ -274,7 +281,10 @@ class Topology(Model):
     web: dict[Name, Web] = Field(default={}, description="Web servers, by name.")
     databases: dict[Name, Database] = Field(default={}, description="Databases, by name.")
     caches: dict[Name, Cache] = Field(default={}, description="Caches (Redis, Valkey or memcached), by name.")
-    shares: dict[Name, Share] = Field(default={}, description="Shared file systems (GlusterFS), by name.")
+    shares: dict[Name, Share] = Field(
+        default={}, description="Shared file systems (GlusterFS or CephFS), by name."
+    )
+    ceph: Ceph | None = Field(default=None, description="File, block and object storage with Ceph.")
     coordination: dict[Name, Coordination] = Field(
         default={}, description="Coordination services (etcd or ZooKeeper), by name."
     )

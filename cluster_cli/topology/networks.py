@@ -40,7 +40,9 @@ class Networks(Model):
     service: SeparateNetwork | None = Field(
         default=None, description="Network for clients: frontends, virtual IPs, and VRRP between load balancers."
     )
-    storage: SeparateNetwork | None = Field(default=None, description="Network for the replication of DRBD.")
+    storage: SeparateNetwork | None = Field(
+        default=None, description="Network for all traffic of Ceph, and for the replication of DRBD."
+    )
     compute: SeparateNetwork | None = Field(
         default=None, description="Network for MPI between compute nodes, such as IP over InfiniBand."
     )

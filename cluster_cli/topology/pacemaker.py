@@ -24,6 +24,7 @@ from cluster_cli.topology.fields import (
 )
 from cluster_cli.topology.networks import SeparateNetworkName
 from cluster_cli.topology.san import lun_device
+from cluster_node.ceph.tools import image_device
 from cluster_node.san.existing import DEVICE_PREFIX
 
 ADDRESS_AGENT = "ocf:heartbeat:IPaddr2"
@@ -110,6 +111,7 @@ class Filesystem(Model):
         default=None,
         description="The entry of `san.luns` to mount, instead of `device`. It is formatted if empty.",
     )
+    rbd: Name | None = Field(default=None, description="The entry of `ceph.images` to mount, instead of `device`.")
     directory: AbsolutePath = Field(description="Mount point.")
     type: Word = Field(default="ext4", description="Type of the file system.")
     options: Word | None = Field(default=None, description="Mount options, separated by commas.")
@@ -117,7 +119,7 @@ class Filesystem(Model):
     @property
     def source(self) -> str | None:
         """Return what to mount, unless that is a resource of DRBD."""
-        return lun_device(self.lun) if self.lun else self.device
+        return lun_device(self.lun) if self.lun else image_device(self.rbd) if self.rbd else self.device
 
 
 class ResourceGroup(Model):

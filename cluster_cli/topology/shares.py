@@ -108,10 +108,15 @@ class ShareSite(SecondSite):
 
 
 class Share(Model):
-    """A GlusterFS file system that several nodes read and write."""
+    """A file system that several nodes read and write."""
 
+    engine: Literal["glusterfs", "cephfs"] = Field(
+        default="glusterfs",
+        description="What stores the files. `cephfs` needs the section `ceph`, and has only the field `mount`.",
+    )
     nodes: NodeList = Field(
-        description="Nodes that keep a replica of all files. List three nodes, or two if there is an `arbiter`."
+        default=(),
+        description="Nodes that keep a replica of all files. List three nodes, or two if there is an `arbiter`.",
     )
     arbiter: NodeName | None = Field(
         default=None,

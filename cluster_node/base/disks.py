@@ -6,15 +6,20 @@ The inspection sends this file to all nodes, so it imports no other, and also ru
 import errno
 import json
 import os
+import re
 import stat
 import subprocess
 import sys
 from typing import Any
 
+LAB_FILES = "/var/lib/cluster-disks"  # the disks of a lab node that is a container
+CEPH = "ceph_bluestore"
+
 
 def describe_disk(path: str) -> dict[str, Any]:
     """Return a disk's `size` in bytes, its `signatures` as [type, UUID], and the `obstacle` to writing to it."""
-    if not os.path.exists(path) or not stat.S_ISBLK(os.stat(path).st_mode):
+    is_lab_file = os.path.dirname(os.path.realpath(path)) == LAB_FILES
+    if not os.path.exists(path) or not (is_lab_file or stat.S_ISBLK(os.stat(path).st_mode)):
         obstacle = "is not a block device" if os.path.exists(path) else "does not exist"
         return {"device": path, "size": 0, "signatures": [], "obstacle": obstacle}
     listing = subprocess.run(["wipefs", "--no-act", "--json", path], capture_output=True, text=True, check=False)
@@ -26,7 +31,9 @@ def describe_disk(path: str) -> dict[str, Any]:
             "obstacle": f"cannot be read ({listing.stderr.strip()})",
         }
     found = json.loads(listing.stdout or "{}").get("signatures", [])
-    signatures = dict.fromkeys((row["type"], row["uuid"] or "") for row in found)
+    signatures = dict.fromkeys(
+        (row["type"], ceph_cluster(path) if row["type"] == CEPH else row["uuid"] or "") for row in found
+    )
     with open(path, "rb") as disk:
         size = disk.seek(0, os.SEEK_END)
     return {
@@ -35,6 +42,13 @@ def describe_disk(path: str) -> dict[str, Any]:
         "signatures": [list(pair) for pair in signatures],
         "obstacle": "is in use" if is_in_use(path) else "",
     }
+
+
+def ceph_cluster(path: str) -> str:
+    """Return the UUID of the cluster to which an OSD belongs. wipefs(8) does not show it."""
+    with open(path, "rb") as disk:
+        found = re.search(rb"ceph_fsid.{4}([0-9a-f-]{36})", disk.read(4096), re.DOTALL)
+    return found[1].decode() if found else ""
 
 
 def is_in_use(path: str) -> bool:

@@ -51,17 +51,19 @@ def maintain_mounts(dead_units: set[str]) -> None:
 
 
 def is_mounted(path: str) -> bool:
-    """Return whether a share is mounted and its GlusterFS client is running. Without a client, access fails."""
-    return path in mount_sources() and any(args[-1:] == [path] for args in client_command_lines())
+    """Return whether a share is mounted and its client is running. Without a client, access fails."""
+    source = mount_sources().get(path)
+    is_in_kernel = "=/volumes/" in (source or "")  # Ceph's own client
+    return is_in_kernel or (source is not None and any(path in args for args in client_command_lines()))
 
 
 def client_command_lines() -> list[list[str]]:
-    """Return the command lines of all GlusterFS clients. The last argument of each is the mount point."""
+    """Return the command lines of all clients that are processes. One argument of each is the mount point."""
     command_lines = []
     for name in glob.glob("/proc/[0-9]*/cmdline"):
         with contextlib.suppress(OSError), open(name, encoding="utf-8", errors="replace") as file:
             args = file.read().rstrip("\0").split("\0")
-            if os.path.basename(args[0]) == "glusterfs":
+            if os.path.basename(args[0]) in ("glusterfs", "ceph-fuse"):
                 command_lines.append(args)
     return command_lines
 

@@ -46,7 +46,7 @@ def writer_sites() -> dict[str, str]:
 def find_problem(path: str, share: str) -> str:
     """Return why a share cannot be mounted at `path` and what to do, or "" if there is no problem."""
     if source := mount_sources().get(path):
-        mounted_share = source.rpartition(":")[2].strip("/")
+        mounted_share = source.rpartition(":")[2].strip("/").rpartition("=/volumes/")[2]
         return (
             ""
             if mounted_share == share

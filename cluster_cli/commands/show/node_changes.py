@@ -49,7 +49,7 @@ def undo_advice(options: Options, result: Result) -> str:
         label = "to add it again, without its data" if options.applying else "to undo it"
         return f"{label}: put the removed lines back in the file, then run: cluster up"
     workspace = Workspace.open(options.cluster)
-    if not result.nodes:
+    if not result.nodes or result.verb not in OPPOSITE_VERBS:
         return f"to check it: {command_line(workspace, 'status')}"
     opposite = f"node {OPPOSITE_VERBS[result.verb]} {' '.join(result.nodes)}"
     return f"to undo it: {command_line(workspace, opposite)}"

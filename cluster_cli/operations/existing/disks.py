@@ -9,6 +9,7 @@ from cluster_cli.base.counts import format_size
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.node_programs import source_path
 from cluster_cli.contract.disks import DiskUse
+from cluster_cli.contract.precheck import ValidSecrets
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services import SERVICES
@@ -48,7 +49,17 @@ def devices_on(topology: Topology, node: str) -> list[str]:
     return [use.device for service in SERVICES for use in service.disks(topology) if use.node == node]
 
 
-def new_disks(uses: Sequence[DiskUse], reports: Mapping[str, Mapping[str, Any]]) -> tuple[NewDisk, ...]:
+def is_formatted(use: DiskUse, signatures: Sequence[Sequence[str]], secrets: ValidSecrets) -> bool:
+    """Return whether a disk has the signature that this cluster gives it."""
+    kind, uuid = use.signature
+    return any(
+        [kind, it] in signatures for it in (secrets.get(use.uuid_secret, ()) if use.uuid_secret else [uuid])
+    )
+
+
+def new_disks(
+    uses: Sequence[DiskUse], reports: Mapping[str, Mapping[str, Any]], secrets: ValidSecrets | None = None
+) -> tuple[NewDisk, ...]:
     """Return the disks that are not set up yet. Raises ClusterError if one of them cannot be used.
 
     Args:
@@ -58,14 +69,15 @@ def new_disks(uses: Sequence[DiskUse], reports: Mapping[str, Mapping[str, Any]])
     for use in (use for use in uses if use.node in reports):
         disk = reports[use.node][use.device]
         other = owners.setdefault((use.node, disk["device"]), use)
-        if other is use and list(use.signature) in disk["signatures"]:
+        if other is use and is_formatted(use, disk["signatures"], secrets or {}):
             continue
         if obstacle := disk["obstacle"] if other is use else f"is also the disk of {other.purpose}":
             raise ClusterError(
                 f"{use.device} cannot be used for {use.purpose}; nothing was changed",
                 where=use.node,
                 why=f"it {obstacle}",
-                hint=f"choose another disk in the topology; to list them: cluster exec -n {use.node} -- lsblk",
+                hint=f"choose another disk in the topology; to list them: cluster exec -n {use.node} -- lsblk"
+                + (f"; {use.hint}" if use.hint else ""),
             )
         found.append(NewDisk(use, disk["size"], tuple(dict.fromkeys(kind for kind, _ in disk["signatures"]))))
     return tuple(found)

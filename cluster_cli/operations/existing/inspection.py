@@ -105,7 +105,7 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
         systems = reports["releases"]
         preparations = {node: releases.preparations(workspace.topology, node, systems[node]) for node in systems}
         without_python = tuple(node for node in systems if systems[node].get("lacks_python"))
-        new_disks = disks.new_disks(uses, reports.get("disks", {}))
+        new_disks = disks.new_disks(uses, reports.get("disks", {}), accepted)
         return Inspection(tuple(replaced), initial_data, reports[STATE], preparations, without_python, new_disks)
 
 

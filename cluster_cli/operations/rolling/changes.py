@@ -87,6 +87,7 @@ def apply_topology(
     removed: Sequence[str] = (),
     only: Sequence[str] = (),
     is_last: bool = True,
+    erase_disks: Sequence[str] = (),
 ) -> Outcome:
     """Apply the topology, and report the result.
 
@@ -95,6 +96,7 @@ def apply_topology(
         only: The stages (the steps of `cluster up`) to run; empty for all.
         is_last: Whether this is the final step of a command that applies the topology several times. The nodes
             are tested only after that step.
+        erase_disks: The disks that may be erased, each as NODE:DEVICE.
     """
     workspace = Workspace.open(options.cluster)
     request = Request(
@@ -102,6 +104,7 @@ def apply_topology(
         verify=is_last,
         to_remove=[node for node in removed_nodes(workspace) if node in removed] if removed else (),
         removed=removed,
+        erase_disks=erase_disks,
         debug=options.debug,
         replace_services=options.yes,
     )

@@ -15,7 +15,7 @@ from cluster_cli.operations.nodes_in_use import (
     were_removed_earlier,
 )
 from cluster_cli.operations.rolling.changes import Options, Result, apply_topology, name_to_type, report_diff
-from cluster_cli.operations.rolling.traffic import drain_before_removal
+from cluster_cli.operations.rolling.traffic import drain_before_removal, evacuate
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.operations.upgrade.losses import data_only_on_node
 from cluster_cli.operations.upgrade.safety import add_node_hint
@@ -64,6 +64,7 @@ def start_removal(workspace: Workspace, nodes: Sequence[str], options: Options, 
     )
     result.remaining = {node: workspace.host(node).units for node in unreachable}
     drain_before_removal(workspace, nodes, options)
+    evacuate(workspace, nodes, options)
     if not needs_handover(workspace.topology, nodes) or retire_nodes(
         workspace, nodes, unreachable, options, result
     ):

@@ -75,6 +75,13 @@ def drain_before_removal(workspace: Workspace, nodes: Sequence[str], options: Op
         direct_traffic(drained, options)
 
 
+def evacuate(workspace: Workspace, nodes: Sequence[str], options: Options) -> None:
+    """Move the data of these nodes to the others. Raises ClusterError if that fails."""
+    groups = (group for group in cluster_of(workspace.topology).members() if {*nodes} & {*group.nodes})
+    if stages := [group.evacuated_by for group in groups if group.evacuated_by]:
+        apply_unverified(workspace, options, stages, variables={"cluster_leaving_nodes": list(nodes)})
+
+
 def direct_traffic(workspace: Workspace, options: Options) -> None:
     """Apply the workspace's topology to the nodes that place clients and work. Raises ClusterError if that fails.
 

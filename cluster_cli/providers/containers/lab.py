@@ -16,6 +16,7 @@ from cluster_cli.providers.containers import command, image, nesting, network, p
 from cluster_cli.providers.containers.archive import tar_archive
 from cluster_cli.providers.containers.command import ProcessResult
 from cluster_cli.providers.containers.controllers import processes as controllers
+from cluster_cli.providers.containers.disk_files import make_disk_files
 from cluster_cli.providers.containers.engine import Container, Engine, NetworkAddresses, sudo_prefix
 from cluster_cli.providers.containers.guests import changes
 from cluster_cli.providers.containers.guests import container as guests
@@ -147,6 +148,7 @@ class Lab:
             access = (admin_user, authorized_key.strip())
             pid = containers[node.name].pid if step is Step.KEEP else 0
             report = prepare_node(self.engine, name, node.name, node.address, access, pid, is_guest)
+            make_disk_files(self.engine, name, node, pid)
             if not report.links_up:
                 notify(node.name, "a network link was down; enabling it")
                 self.set_link(node.name, up=True)

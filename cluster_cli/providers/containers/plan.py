@@ -33,6 +33,7 @@ class LabNode:
         holds_virtual_ips: Whether the node can hold virtual IPs.
         guest: The node's hardware, if it has its own kernel.
         runs_containers: Whether the node shares the host's kernel, and starts containers of its own.
+        disk_files: The MiB of each extra disk of a node that shares the host's kernel, by name.
     """
 
     name: str
@@ -43,6 +44,7 @@ class LabNode:
     holds_virtual_ips: bool = False
     guest: Guest | None = None
     runs_containers: bool = False
+    disk_files: Mapping[str, int] = field(default_factory=dict)
 
     @property
     def addresses(self) -> dict[str, IPv4Address]:

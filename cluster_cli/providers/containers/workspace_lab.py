@@ -16,6 +16,7 @@ from cluster_cli.providers.containers.recipe import MARIADB_SUITES
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet, separate_addresses
+from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.walks import networks
 
@@ -51,6 +52,7 @@ def lab_nodes(topology: Topology) -> list[LabNode]:
             name in virtual_ip_nodes,
             guest := guest_of(cluster, name),
             not guest and any(CONTAINERS in need.features for need in cluster.kernel_needs(name)),
+            {} if guest else {key: mebibytes(disk.size) for key, disk in topology.nodes[name].disks.items()},
         )
         for name, address in cluster_addresses(topology).items()
     ]

@@ -15,6 +15,8 @@ def set_value(text: str, node: str, key: str, value: str) -> str:
     if entry.name.scalar != node:
         return with_entry(text, nodes, last_index, f"{node}: {{{key}: {value}}}")
     for setting in entry.value.entries:
+        if setting.name.scalar == key and setting.value.entries and not setting.value.flow:
+            return f"{text[: setting.name.end]}: {value}{text[setting.value.end :]}"
         if setting.name.scalar == key:
             return text[: setting.value.start] + value + text[setting.value.end :]
     return with_setting(text, entry.value, f"{key}: {value}")

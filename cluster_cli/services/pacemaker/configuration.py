@@ -18,6 +18,7 @@ from cluster_cli.services.pacemaker.parts import (
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.pacemaker import ADDRESS_AGENT, Pacemaker, Resource, ResourceGroup
+from cluster_node.ceph.tools import image_unit
 
 FILESYSTEM_AGENT = "ocf:heartbeat:Filesystem"
 # After ten failed attempts to fence a node, Pacemaker tries again only at this interval.
@@ -57,6 +58,8 @@ def group_members(
 ) -> Iterator[Primitive]:
     """Yield the resources of a group, in the order in which they start."""
     if disk := group.filesystem:
+        if disk.rbd:
+            yield Primitive(f"{name}-image", f"systemd:{image_unit(disk.rbd)}", operations=[monitor()])
         params = {
             "device": drbd.device(topology, disk.drbd) if disk.drbd else disk.source,
             "directory": disk.directory,

@@ -71,8 +71,10 @@ def check_groups(topology: Topology, pacemaker: Pacemaker) -> Iterator[Problem]:
         path, disk = (*SECTION, "groups", name), group.filesystem
         if not (disk or group.address or group.resources or group.service):
             yield Problem(path, "the group is empty", "set `address`, `filesystem`, `service` or `resources`")
-        if disk and sum(map(bool, (disk.device, disk.drbd, disk.lun))) != 1:
-            yield Problem((*path, "filesystem"), "needs either `device`, `drbd` or `lun`", "set one of them")
+        if disk and sum(map(bool, (disk.device, disk.drbd, disk.lun, disk.rbd))) != 1:
+            yield Problem(
+                (*path, "filesystem"), "needs one of `device`, `drbd`, `lun` and `rbd`", "set one of them"
+            )
         if group.clone is not None and (group.address or (disk and disk.type.startswith(("ext", "xfs", "btrfs")))):
             message = "an address or a local file system must not be on several nodes at once"
             yield Problem((*path, "clone"), message, "remove `clone`, or move them to another group")

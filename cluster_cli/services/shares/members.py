@@ -6,6 +6,7 @@ from functools import partial
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.members import Members, fixed_size_hint, majority
 from cluster_cli.services.shares.status import STATUS
+from cluster_cli.services.shares.variables import gluster_shares
 from cluster_cli.topology.model import Topology
 
 
@@ -14,7 +15,7 @@ def members(topology: Topology) -> Iterator[Members]:
 
     The voters are the data nodes and the arbiter, if there is one. An arbiter votes but stores no file contents.
     """
-    for name, share in topology.shares.items():
+    for name, share in gluster_shares(topology).items():
         is_healthy, field = partial(is_brick_up, name), f"shares.{name}"
         yield Members(
             "share",

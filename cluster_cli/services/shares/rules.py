@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from itertools import combinations
 from pathlib import PurePosixPath
 
-from cluster_cli.services.shares.variables import mounts
+from cluster_cli.services.shares.variables import gluster_shares, mounts
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.shares import BRICKS_DIRECTORY, MAX_SHARES, Nfs, Share
@@ -40,9 +40,11 @@ def bricks_form_a_majority(topology: Topology) -> Iterator[Problem]:
 
     A share needs either three replicas, or two replicas and an arbiter (a node that only votes).
     """
-    for name, share in topology.shares.items():
+    for name, share in gluster_shares(topology).items():
         replicas = len(set(share.nodes))
-        if share.arbiter in share.nodes:
+        if not replicas:
+            yield Problem(("shares", name, "nodes"), "is required but missing", "add it")
+        elif share.arbiter in share.nodes:
             message = f"{share.arbiter} already stores a replica of this share"
             yield Problem(("shares", name, "arbiter"), message, "use another node")
         elif replicas == BRICK_COUNT - 1 and not share.arbiter:
@@ -57,6 +59,17 @@ def bricks_form_a_majority(topology: Topology) -> Iterator[Problem]:
         elif replicas == BRICK_COUNT and share.arbiter:
             message = "a share with three replicas needs no arbiter"
             yield Problem(("shares", name, "arbiter"), message, "remove it")
+
+
+def cephfs_has_only_mounts(topology: Topology) -> Iterator[Problem]:
+    """Report the fields of GlusterFS in a share that Ceph stores, and a copy of such a share."""
+    for name, share in topology.shares.items():
+        for field in ("nodes", "arbiter", "nfs", "second_site") if share.engine == "cephfs" else ():
+            if getattr(share, field):
+                yield Problem(("shares", name, field), "applies only to `engine: glusterfs`", "remove it")
+        first = topology.shares.get(share.second_site.of) if share.second_site else None
+        if first and first.engine == "cephfs":
+            yield Problem(("shares", name, "second_site"), "a share in Ceph has no second site", "remove it")
 
 
 def mount_points_hide_no_system_files(topology: Topology) -> Iterator[Problem]:
@@ -186,6 +199,7 @@ RULES = (
     servers_have_one_keytab,
     both_sites_require_kerberos,
     bricks_form_a_majority,
+    cephfs_has_only_mounts,
     mount_points_hide_no_system_files,
     mount_points_are_separate,
     nodes_have_ports_for_all_bricks,

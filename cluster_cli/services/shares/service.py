@@ -21,6 +21,7 @@ from cluster_cli.services.shares.variables import (
     NFS_UNIT,
     SERVER_UNIT,
     connected_nodes,
+    gluster_shares,
     glusterfs_vars,
     nfs_ganesha_vars,
     share_mounts_vars,
@@ -30,6 +31,7 @@ from cluster_cli.topology.shares import BRICKS_DIRECTORY
 
 BRICK_METRICS_UNIT = "cluster-share-copies"
 ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT = "cluster-shares", "cluster-share-mounts"
+CLIENT_PACKAGES = {"": "share_mounts", "ceph": "ceph", "ceph-fuse": "ceph/fuse"}
 DATA_ADVICE = {
     "gluster": "To move its files, copy them from a mounted volume first, and later to the new share",
     "nfs": "To move its files, copy them from the exported directories to the new share",
@@ -48,7 +50,8 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         yield Role("glusterfs", variables, ("glusterfs",), units, files)
     if variables := share_mounts_vars(cluster.topology, node):
         files = (MOUNT_METRICS,) if cluster.topology.monitoring else ()
-        yield Role("share_mounts", variables, ("share_mounts",), (ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT), files)
+        packages = dict.fromkeys(CLIENT_PACKAGES[row.get("client", "")] for row in variables["share_mounts_list"])
+        yield Role("share_mounts", variables, tuple(packages), (ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT), files)
     if variables := nfs_ganesha_vars(cluster.topology, node):
         yield Role(
             "nfs_ganesha",
@@ -73,9 +76,9 @@ def picture(topology: Topology) -> Iterator[Group]:
         unhealed = Reading(
             f"max(cluster_share_unhealed_files{selector})", "<value> to heal", "warn", {0: ("all healed", "ok")}
         )
+        bricks = node_line("bricks", f"cluster_share_copy_up{selector}", share.members), Line("files", (unhealed,))
         lines = (
-            node_line("bricks", f"cluster_share_copy_up{selector}", share.members),
-            Line("files", (unhealed,)),
+            *(bricks if share.members else ()),
             *(
                 [node_line("mounts", f"cluster_share_mounted{selector}", users, "mounted", "not mounted")]
                 if users
@@ -87,8 +90,8 @@ def picture(topology: Topology) -> Iterator[Group]:
             ("shares", name),
             f"Share · {name}",
             Layer.DATA,
-            share.members,
-            "glusterfs",
+            share.members or users,
+            share.engine,
             duties=duties,
             used_by=users,
             lines=lines,
@@ -114,8 +117,8 @@ SHARES = Service(
     precheck=PRECHECK,
     stop_if_removed=(NFS_UNIT, ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT, SERVER_UNIT, BRICK_METRICS_UNIT),
     independent=True,
-    needs=("certificates",),
-    accounts=lambda topology: [SystemAccount("gluster", "shares")] if topology.shares else [],
+    needs=("certificates", "ceph"),
+    accounts=lambda topology: [SystemAccount("gluster", "shares")] if gluster_shares(topology) else [],
     data_folders={BRICKS_DIRECTORY: "the files of shares", "/var/lib/glusterd": "the definitions of shares"},
     data_advice=DATA_ADVICE,
 )

@@ -73,7 +73,7 @@ def describe_share(
         "path": share.mount.path if share.mount else None,
         "nfs": nfs_address(topology, name, share),
         "arbiter": share.arbiter,
-        "majority": sum(up.values()) >= majority(up),
+        "majority": not up or sum(up.values()) >= majority(up),  # a share in Ceph has no bricks
         "unhealed": max((row["unhealed"] for row in reports.values() if row), default=0),
         "copies": up,
         "mounts": {node: bool(mounts.get(node, {}).get(name)) for node in share.mounting_nodes},
@@ -129,7 +129,7 @@ def table_rows(shares: Mapping[str, ShareRow]) -> Iterator[tuple[str, str]]:
         ]
         if row["unhealed"]:
             states.append(f"{row['unhealed']} files to heal")
-        yield f"share {name}", ", ".join(states)
+        yield f"share {name}", ", ".join(states) or "in Ceph"
         mounted = [
             node if is_mounted else f"{node} {UNKNOWN if node in row['unknown'] else 'NOT MOUNTED'}"
             for node, is_mounted in row["mounts"].items()

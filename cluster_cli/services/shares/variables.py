@@ -16,6 +16,11 @@ SERVER_UNIT, NFS_UNIT = "glusterd", "cluster-nfs"
 BRICK_METRICS, MOUNT_METRICS = "/run/cluster-share-copies/copies.prom", "/run/cluster-share-mounts/mounts.prom"
 
 
+def gluster_shares(topology: Topology) -> dict[str, Share]:
+    """Return the shares that GlusterFS stores. The others are only mounted by this service."""
+    return {name: share for name, share in topology.shares.items() if share.engine == "glusterfs"}
+
+
 @cached_per_topology
 def pool_servers(topology: Topology) -> tuple[str, ...]:
     """Return all nodes that have a brick (a copy of a share). These nodes form one GlusterFS storage pool."""
@@ -25,7 +30,7 @@ def pool_servers(topology: Topology) -> tuple[str, ...]:
 @cached_per_topology
 def connected_nodes(topology: Topology) -> tuple[str, ...]:
     """Return all nodes that connect to the storage pool: its servers, and the nodes that mount a share."""
-    clients = (node for share in topology.shares.values() for node in share.mounting_nodes)
+    clients = (node for share in gluster_shares(topology).values() for node in share.mounting_nodes)
     return tuple(dict.fromkeys((*pool_servers(topology), *clients)))
 
 
@@ -57,7 +62,7 @@ def glusterfs_vars(topology: Topology, node: str) -> dict[str, Any]:
         "glusterfs_address": address_of[node],
         "glusterfs_peers": list(node_addresses(address_of, pool_servers(topology))),
         "glusterfs_shares": [
-            volume_entry(topology, address_of, name, share) for name, share in topology.shares.items()
+            volume_entry(topology, address_of, name, share) for name, share in gluster_shares(topology).items()
         ],
         "glusterfs_certificate": folder(CERTIFICATE),
         "glusterfs_authority": CA_FILE,
@@ -88,9 +93,12 @@ def share_mounts_vars(topology: Topology, node: str) -> dict[str, Any]:
     node_mounts, address_of = mounts(topology, node), address_texts(topology, "cluster")
     if not node_mounts:
         return {}
+    # A container cannot use the kernel's client.
+    ceph_client = {"client": "ceph-fuse" if topology.shares_kernel(node) else "ceph", "user": f"node-{node}"}
     return {
         "share_mounts_list": [
             {"name": name, "path": path, "servers": list(node_addresses(address_of, share.members))}
+            | (ceph_client if share.engine == "cephfs" else {})
             for name, (path, share) in node_mounts.items()
         ],
     }

@@ -302,6 +302,19 @@ shares: # files that several nodes read and write
     # The load balancer in `through` must have exactly one virtual IP.
     # For Kerberos, add this to `nfs`: kerberos: {principal: nfs/files.example.org@EXAMPLE.ORG, keytab: nfs_keytab}
 
+# ceph: # shares, block devices and S3 on the disks of several nodes; `cluster init --template ceph` has a lab
+#   monitors: [store1, store2, store3]
+#   managers: [store1, store2] # default: the monitors
+#   osds: [store1, store2, store3] # each lists its empty disks under `nodes`, as `osd_disks: [/dev/disk/by-id/...]`
+#   metadata_servers: [store1, store2] # for shares with `engine: cephfs`; default: the monitors
+#   replicas: 3
+#   failure_domain: node # or `site`; default: `site` if there are enough sites
+#   failure_timeout: 8s
+#   images:
+#     data: {size: 100g, mount: {node: db1, path: /srv/data}} # or `filesystem: {rbd: data}` in a group of Pacemaker
+#   s3: {nodes: [store1, store2], through: edge, port: 9000, accounts: {shop: {buckets: [pictures]}}}
+#   settings: {osd: {osd_memory_target: 8G}}
+
 coordination: # small stores for locks, leader elections and configuration
   locks:
     engine: etcd # or `zookeeper`

@@ -10,6 +10,7 @@ from typing import Any
 
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
+from cluster_cli.services.ceph.service import CEPH
 from cluster_cli.services.hadoop.service import HADOOP
 from cluster_cli.services.kubernetes.service import KUBERNETES
 from cluster_cli.services.load_balancer.lvs.alerts import lvs_alerts
@@ -545,6 +546,21 @@ CASES: tuple[Case, ...] = (
         },
         {"server": "namenode"},
     ),
+    Case("CephNoQuorum", *single_series("cluster_ceph_has_quorum", 0, 1)),
+    Case("CephDataUnavailable", *single_series("cluster_ceph_placement_groups", 2, 0, state="inactive")[:2], {}),
+    Case("CephDiskDown", *single_series("cluster_ceph_osd_up", 0, 1, node="c1", osd="0")),
+    Case(
+        "CephAlmostFull",
+        {"cluster_ceph_used_bytes": constant(80), "cluster_ceph_total_bytes": constant(100)},
+        {"cluster_ceph_used_bytes": constant(50), "cluster_ceph_total_bytes": constant(100)},
+        {},
+    ),
+    Case(
+        "CephUnhealthy",
+        {'cluster_ceph_check{check="MON_DOWN"}': constant(1)},
+        {'cluster_ceph_check{check="OSD_FLAGS"}': constant(1)},
+        {"check": "MON_DOWN"},
+    ),
     Case("HadoopServerDown", *single_series("cluster_hadoop_server_up", 0, 1, node="w1", server="datanode")),
     Case("HdfsSafeMode", *single_series("cluster_hadoop_safe_mode", 1, 0)),
     Case("HdfsBlocksMissing", *single_series("cluster_hadoop_missing_blocks", 2, 0)),
@@ -810,6 +826,8 @@ def all_groups() -> list[dict[str, Any]]:
     site_rules += [alert.as_rule() for alert in PACEMAKER.alerts(failover, failover.monitoring)]
     hadoop = parse(FAILOVER.with_name("hadoop.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in HADOOP.alerts(hadoop, failover.monitoring)]
+    ceph = parse(FAILOVER.with_name("ceph.yml").read_text(encoding="utf-8"))
+    site_rules += [alert.as_rule() for alert in CEPH.alerts(ceph, failover.monitoring)]
     kubernetes = parse(FAILOVER.with_name("kubernetes.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in KUBERNETES.alerts(kubernetes, failover.monitoring)]
     slurm = parse(FAILOVER.with_name("slurm.yml").read_text(encoding="utf-8"))

@@ -209,6 +209,7 @@ def test_the_picture_of_the_lab_is_up_to_date(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("name", "template"),
     [
+        ("store", "ceph"),
         ("failover", "pacemaker"),
         ("kube", "kubernetes"),
         ("hpc", "slurm"),

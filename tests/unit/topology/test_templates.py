@@ -12,6 +12,7 @@ from tests.paths import ROOT
 
 def test_the_templates_are_listed() -> None:
     assert templates.template_names() == [
+        "ceph",
         "drbd",
         "full",
         "hadoop",

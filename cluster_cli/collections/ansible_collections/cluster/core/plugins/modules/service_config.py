@@ -105,6 +105,11 @@ options:
       - Shell command that lets another node take over. It runs right before the service is restarted.
       - If it fails, the service is restarted anyway, and C(note) has the reason.
     type: str
+  may_restart:
+    description:
+      - Shell command that waits until the other nodes can do without this one. It runs right before a restart.
+      - If it fails, the task fails, and the service keeps running.
+    type: str
   done_before:
     description: The action that an earlier task has carried out. If no other is needed, the task reports this one.
     type: str
@@ -332,6 +337,10 @@ class Service:
             self.restore_files()
             msg = f"{self.name} was not changed, because its configuration is invalid: {rejection}"
             self.module.fail_json(msg=msg)
+        if action == "restart" and (command := self.params.get("may_restart")):
+            rc, _, err = self.module.run_command(command, use_unsafe_shell=True)
+            if rc:
+                self.module.fail_json(msg=f"{self.name} was not restarted: {err.strip()}")
         old_health = self.health_check(service_health.last_command(self.name))
         problem_before, working = "", set()
         # After a reload, a process with the old configuration can still respond, and hide a failure. That can only
@@ -441,6 +450,7 @@ def main() -> None:
             "in_use": {"type": "str", "aliases": ["carries"]},
             "keep_running_if": {"type": "str"},
             "before_restart": {"type": "str"},
+            "may_restart": {"type": "str"},
             "roll_back": {"type": "bool", "default": True},
             "helpers": paths,
             "look": {"type": "bool", "default": False},

@@ -1,0 +1,1 @@
+"""Ceph: file, block and object storage on the disks of several nodes."""

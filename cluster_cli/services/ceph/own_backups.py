@@ -1,0 +1,34 @@
+"""Find backups that would be lost together with the cluster, because its own Ceph stores them."""
+
+from pathlib import PurePosixPath
+from urllib.parse import urlsplit
+
+from cluster_cli.topology.ceph import Ceph
+from cluster_cli.topology.ceph_nodes import cephfs_shares
+from cluster_cli.topology.model import Topology
+from cluster_cli.topology.names import client_names
+from cluster_cli.topology.stores import Store
+
+
+def is_in_ceph(topology: Topology, ceph: Ceph, node: str, store: Store) -> bool:
+    """Return whether a backup node's repository is in a bucket, a share or an image of this cluster."""
+    if store.s3:
+        url = urlsplit(store.s3.endpoint)
+        if not ceph.s3 or (url.port or 443) != ceph.s3.port:
+            return False
+        names, addresses = client_names(topology, topology.load_balancers[ceph.s3.through])
+        return url.hostname in (*names, *addresses)
+    paths = [row.mount.path for row in cephfs_shares(topology).values() if row.mount and node in row.mount.nodes]
+    paths += [row.mount.path for row in ceph.images.values() if row.mount and row.mount.node == node]
+    return any(PurePosixPath(store.path).is_relative_to(path) for path in paths)
+
+
+def own_backups_warning(topology: Topology) -> str:
+    """Return a warning if the cluster's Ceph has all its backups; otherwise an empty string."""
+    ceph, backup = topology.ceph, topology.backup
+    if ceph and backup and all(is_in_ceph(topology, ceph, node, backup.store_of(node)) for node in backup.nodes):
+        return (
+            "all backups are in this cluster's own Ceph, and would be lost with it; "
+            "give a backup node a store elsewhere, under `backup.stores`"
+        )
+    return ""

@@ -1,0 +1,1 @@
+"""Set up, maintain and look at Ceph with its own commands."""
