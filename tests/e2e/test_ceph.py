@@ -74,6 +74,15 @@ backup:
       access_key_id: ceph_s3_access_key.shop
       secret_access_key: ceph_s3_secret_key.shop
 """
+PACEMAKER = """\
+pacemaker:
+  nodes: [vm, vm2]
+  quorum_device: app
+  token: 20s
+  fencing: {ipmi: {}}
+  groups:
+    site: {filesystem: {rbd: site, directory: /srv/site}}
+"""
 # Each writer, with its node, its place, and the node that reads its blocks back.
 WRITERS = {
     "cephfs-fuse": ("app", "/srv/uploads", "vm"),
@@ -318,6 +327,20 @@ def test_a_drill_measures_all_three_clients(ceph: Stack) -> None:
     assert {"share uploads", "image data", "s3 objects"} <= {
         row["name"] for row in done.json["drills"][0]["clients"]
     }
+
+
+def test_pacemaker_moves_an_image_with_its_files(ceph: Stack) -> None:
+    if not ceph.workspace.topology.pacemaker:
+        edit(ceph, "  vm: {kernel: own}\n", "  vm: {kernel: own}\n  vm2: {kernel: own}\n")
+        edit(ceph, "  images:\n", "  images:\n    site: {size: 128m}\n")
+        edit(ceph, "\nceph:\n", f"\n{PACEMAKER}ceph:\n")
+    run(ceph, "up", "--no-verify")
+    ceph.settle(SECONDS)
+    [first] = [node for node in ("vm", "vm2") if ceph.on(node, "findmnt /srv/site; true")]
+    ceph.on(first, "echo moved > /srv/site/page")
+    run(ceph, "switchover", "site")
+    assert ceph.on({"vm": "vm2", "vm2": "vm"}[first], "cat /srv/site/page") == "moved\n"
+    assert "site" not in ceph.on(first, "ls /dev/rbd/rbd; true")
 
 
 def test_a_node_is_added_and_another_is_removed_after_its_data_has_moved(ceph: Stack) -> None:
