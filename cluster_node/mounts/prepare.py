@@ -1,6 +1,7 @@
 """Prepare block devices for mounting. Usage: prepare STEP FILESYSTEMS
 
   check     refuse a directory with data; list the names of the units, and drop-ins to remove
+  look      list the devices of other roles that `format` would format; the inspection lists a node's own disks
   format    make a file system on each empty device, and refuse a device with other data
 
 FILESYSTEMS is the role's variable `mounts_filesystems`, as JSON. No step erases a device.
@@ -105,6 +106,18 @@ def format_all(text: str) -> Row:
     return {"actions": actions, "diff": ""}
 
 
+def look(text: str) -> Row:
+    """Return what `format` would do to devices that another role attaches, for the module `run_program`."""
+    actions = []
+    for row in (row for row in json.loads(text) if row.get("provider") or not row.get("directory")):
+        action = f"format {row['device']} with {row['type']}"
+        if not os.path.exists(row["device"]):
+            actions.append(f"{action} once it is attached, if it is empty")
+        elif not (disk := describe_disk(row["device"]))["signatures"]:
+            actions.append(f"{action} ({disk['size'] / 1e6:.0f} MB, empty)")
+    return {"actions": actions, "diff": ""}
+
+
 def main() -> None:
     """Execute the step that the command line names."""
-    run_step(__doc__, {"check": check, "format": format_all})
+    run_step(__doc__, {"check": check, "look": look, "format": format_all})

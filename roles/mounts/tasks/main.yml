@@ -14,10 +14,9 @@
 - name: Make file systems on empty devices
   cluster.core.run_program:
     source: "{{ __mounts_source }}"
-    arguments: [format, "{{ mounts_filesystems | to_json }}"]
+    arguments: ["{{ 'look' if ansible_check_mode else 'format' }}", "{{ mounts_filesystems | to_json }}"]
     output_as_report: true
   throttle: "{{ 1 if mounts_filesystems | rejectattr('directory', 'defined') | list else 0 }}" # one node formats a shared device
-  when: not ansible_check_mode
 
 - name: Write the mount units, and bind the services to them
   cluster.core.managed_files:
