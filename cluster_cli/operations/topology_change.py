@@ -13,9 +13,10 @@ from cluster_cli.render.load import TopologyError, parse, read_text
 from cluster_cli.render.node_edits.settings import set_value
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs import lock
-from cluster_cli.topology.addresses import cluster_addresses, traffic_addresses
+from cluster_cli.topology.addresses import cluster_addresses, separate_addresses, traffic_addresses
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.virtual_ips import NETWORK_NAMES
+from cluster_cli.topology.walks import networks
 
 
 @dataclass(frozen=True)
@@ -75,6 +76,8 @@ def prepare_change(
     topology = parse_or_refuse(new, refusal)
     for node, address in addresses_to_pin(workspace.topology, topology, nodes).items():
         new = set_value(new, node, "address", address)
+    for node, addresses in separate_addresses_to_pin(workspace.topology, topology, nodes).items():
+        new = set_value(new, node, "addresses", f"{{{addresses}}}")
     topology = parse_or_refuse(new, refusal)
     if others := other_changed_nodes(workspace.topology, topology, nodes):
         reason = (
@@ -125,12 +128,25 @@ def addresses_to_pin(before: Topology, after: Topology, nodes: Sequence[str]) ->
     }
 
 
+def separate_addresses_to_pin(before: Topology, after: Topology, nodes: Sequence[str]) -> dict[str, str]:
+    """Like `addresses_to_pin`, for the separate networks. Each value has the entries of the field `addresses`."""
+    pinned = {}
+    for name in (name for name in before.nodes if name in after.nodes and name not in nodes):
+        old, new = (
+            {key: it for key, _ in networks(topology) if (it := separate_addresses(topology, key).get(name))}
+            for topology in (before, after)
+        )
+        if old != new:
+            pinned[name] = ", ".join(f"{network}: {address}" for network, address in old.items())
+    return pinned
+
+
 def other_changed_nodes(before: Topology, after: Topology, nodes: Sequence[str]) -> list[str]:
     """Return the nodes whose settings or addresses change, except for those in `nodes`."""
 
     def settings(topology: Topology, name: str) -> object:
         addresses = [traffic_addresses(topology, network).get(name) for network in NETWORK_NAMES]
-        return topology.nodes[name].model_copy(update={"address": None}), addresses
+        return topology.nodes[name].model_copy(update={"address": None, "addresses": None}), addresses
 
     others = [name for name in before.nodes if name in after.nodes and name not in nodes]
     return [name for name in others if settings(before, name) != settings(after, name)]

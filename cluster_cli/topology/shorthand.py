@@ -129,14 +129,14 @@ class RangeExpander:
                     range_key=str(key) if len(names) > 1 else "",
                 )
                 parts[name] = (
-                    self.merge_entries(parts[name], (position, entry), name, path)
+                    self.merge_entries(parts[name], (position, entry), name, path, is_own=key == name)
                     if name in parts
                     else (position, entry)
                 )
         return Tree.from_map(parts)
 
     def merge_entries(
-        self, old: tuple[Position, Tree], new: tuple[Position, Tree], name: str, path: FieldPath
+        self, old: tuple[Position, Tree], new: tuple[Position, Tree], name: str, path: FieldPath, *, is_own: bool
     ) -> tuple[Position, Tree]:
         """Merge a node's individual settings with those that it gets from a range. The individual ones win.
 
@@ -151,7 +151,7 @@ class RangeExpander:
             return old
         return (
             (new_position, new_tree.merged_over(old_tree))
-            if old_tree.range_key
+            if old_tree.range_key or is_own  # a range of one name has no `range_key`
             else (old_position, old_tree.merged_over(new_tree))
         )
 

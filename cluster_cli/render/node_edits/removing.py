@@ -1,5 +1,7 @@
 """Remove a node from `nodes`, and from all lists and fields that name it."""
 
+import re
+
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.render.node_edits.references import (
     Reference,
@@ -40,11 +42,17 @@ def remove(text: str, node: str) -> str:
             text = without_entry(text, nodes, indexes[-1])
         else:
             parts = [
-                subrange_entry(text, nodes, indexes[-1], pattern)
+                subrange_entry(text, nodes, indexes[-1], unused_key(nodes, pattern))
                 for pattern in range_without(entry.name.scalar, node)
             ]
             text = with_entries(text, nodes, indexes[-1], parts)
     return text
+
+
+def unused_key(nodes: Element, pattern: str) -> str:
+    """Return a part of a range as a key of `nodes`. A node that also has its own entry stays a range of one."""
+    is_taken = any(entry.name.scalar == pattern for entry in nodes.entries)
+    return re.sub(r"([0-9]+)(?=[^0-9]*$)", r"[\1:\1]", pattern) if is_taken else pattern
 
 
 def remove_services(text: str, node: str, databases: tuple[str, ...]) -> str:
