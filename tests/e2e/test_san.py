@@ -1,4 +1,4 @@
-"""A SAN on nodes with their own kernel: lost paths, reboots, sbd, and reservations without Pacemaker's help."""
+"""A SAN on nodes with their own kernel: lost paths, reboots, sbd with Pacemaker, and reservations without it."""
 
 import json
 import os

@@ -49,9 +49,11 @@ def check_scsi(pacemaker: Pacemaker) -> Iterator[Problem]:
     """Check that reservations protect every file system, wherever they count as a success alone."""
     fencing, protected = pacemaker.fencing, pacemaker.lun_devices
     others = [name for name, group in pacemaker.groups.items() if group.filesystem and name not in protected]
-    if fencing.scsi and not protected:
+    if fencing.scsi and not pacemaker.groups:
+        yield Problem(PATH[:1], "`fencing.scsi` needs a group with a LUN", "add one, or remove `scsi`")
+    elif fencing.scsi and not protected:
         hint = "give a group `filesystem: {lun: NAME, ...}`, or remove it"
-        yield Problem((*PATH, SCSI), "no group has a LUN on which a member could be locked out", hint)
+        yield Problem((*PATH, SCSI), "none of the groups has a LUN on which a member could be locked out", hint)
     elif fencing.scsi and others and (not fencing.levels or (SCSI,) in fencing.levels):
         message = f"a member that is locked out of the LUNs could still write to the file system of {others[0]}"
         yield Problem((*PATH, SCSI), message, "fence by power or with sbd instead")

@@ -121,7 +121,7 @@ def check_pacemaker(topology: Topology) -> Iterator[Problem]:
     disks = {(*SBD, "disks", index): disk for index, disk in enumerate(luns.sbd_disks(topology)) if known}
     for place, device in (used | disks).items():
         if device.startswith(DEVICE_PREFIX) and (name := device.removeprefix(DEVICE_PREFIX)) not in known:
-            yield Problem(place, f'there is no LUN "{name}"', did_you_mean(name, known) or "add it to `san.luns`")
+            yield Problem(place, f'`san` has no LUN "{name}"', did_you_mean(name, known) or "add it to `san.luns`")
     is_on_lun = any(disk.startswith(DEVICE_PREFIX) for disk in disks.values())
     if is_on_lun and pacemaker.fencing.sbd and pacemaker.fencing.sbd.timeout < MIN_SBD_SECONDS * SECOND:
         message = "a message to a node could arrive too late while multipath changes to another path"
