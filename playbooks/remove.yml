@@ -4,6 +4,15 @@
   gather_facts: false
   become: true
   tasks:
+    - name: Unmount the shares and images of Ceph, while its daemons still run
+      ansible.builtin.command: # noqa: command-instead-of-module (the module has no patterns)
+        argv: "{{ ['systemctl', 'stop', item] }}"
+      loop: >-
+        {{ ['cluster-shares*'] + (['pacemaker*'] if ceph_images | default([]) and 'pacemaker' in group_names else [])
+           + ['cluster-ceph-image@*'] }}
+      changed_when: false # the next task reports what is removed
+      when: ceph_is_client | default(false)
+
     - name: Undo all changes that are recorded on the node
       cluster.core.undo:
       when: san_target_name is not defined

@@ -12,9 +12,9 @@ from functools import partial
 
 from cluster_node.base.commands import command_output, run
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.filesystems import is_empty, make_filesystem
 from cluster_node.base.steps import run_step
 from cluster_node.ceph.tools import IMAGE_POOL, Changes, Row, call, daemon_name, image_unit
-from cluster_node.mounts.prepare import is_empty, make_filesystem
 
 FORMATTED = "cluster.formatted"  # a key in an image's metadata
 

@@ -8,7 +8,18 @@ import time
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json, write_atomically
-from cluster_node.ceph.tools import FOLDER, MONITOR_PORT, SECRETS, Changes, Row, ask, call, is_active, unit
+from cluster_node.ceph.tools import (
+    FOLDER,
+    MONITOR_PORT,
+    MONITOR_PROCESS,
+    SECRETS,
+    Changes,
+    Row,
+    ask,
+    call,
+    is_active,
+    unit,
+)
 
 STORE, ADMIN_KEYRING = f"{FOLDER}/mon", "/etc/ceph/ceph.client.admin.keyring"
 QUORUM_SECONDS = 20
@@ -68,7 +79,7 @@ def make_store(settings: Row) -> None:
         else:
             call("ceph", "mon", "getmap", "-o", monmap)
         options = ("--mon-data", new, "--monmap", monmap, "--keyring", keyring, "--log-file", "/dev/null")
-        call("ceph-mon", "--mkfs", "--id", settings["node"], *options)
+        call(MONITOR_PROCESS, "--mkfs", "--id", settings["node"], *options)
     write_atomically(f"{new}/address", settings["address"])
     call("chown", "-R", "ceph:ceph", new)
     call("sync", "--file-system", new)

@@ -16,6 +16,7 @@ FOLDER = "/var/lib/cluster-ceph"
 MEMBERSHIP = f"{FOLDER}/fsid"  # exists once this node has seen the cluster work
 METRIC, METRICS_FILE = "cluster_ceph", "/run/cluster-ceph-metrics/ceph.prom"
 MONITOR_PORT, GATEWAY_PORT = 3300, 7443
+MONITOR_PROCESS = "ceph-mon"
 FILE_SYSTEM, IMAGE_POOL = "shares", "rbd"
 CHECK_ACCOUNT, CHECK_BUCKET = "cluster", "cluster-checks"  # for verification and drills
 OSDS_UNIT = "cluster-ceph-osds"  # starts and stops all OSDs of a node

@@ -10,20 +10,17 @@ FILESYSTEMS is the role's variable `mounts_filesystems`, as JSON. No step erases
 import json
 import os
 import re
-import stat
-import tempfile
 from glob import escape, glob
 from typing import Any
 
-from cluster_node.base.commands import command_output, run
+from cluster_node.base.commands import command_output
 from cluster_node.base.disks import describe_disk
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.filesystems import is_empty, make_filesystem
 from cluster_node.base.steps import run_step
 
 Row = dict[str, Any]
 UNITS = "/etc/systemd/system"
-# Discarding the blocks of a large network device can take very long.
-MKFS_OPTIONS = {"ext4": ("-q", "-E", "nodiscard", "-U", "{}"), "xfs": ("-q", "-K", "-m", "uuid={}")}
 
 
 def unit_name(path: str) -> str:
@@ -48,22 +45,6 @@ def is_mounted(row: Row) -> bool:
     return bool(sources)
 
 
-def is_empty(row: Row) -> bool:
-    """Return whether a device is empty. Raises RefusedError unless it is that, or has its file system."""
-    device, disk = row["device"], describe_disk(row["device"])
-    if [row["type"], row["uuid"]] in disk["signatures"]:
-        return False
-    if disk["obstacle"]:
-        raise RefusedError(f"{device} {disk['obstacle']}, and was not changed; see: lsblk")
-    if disk["signatures"]:
-        found = " and ".join(f"{kind} {uuid}".strip() for kind, uuid in disk["signatures"])
-        raise RefusedError(
-            f"{device} has {found} on it, and was not changed. To mount a file system with its data, set its "
-            f"`type` and `uuid`. To destroy the data, run on this node: wipefs --all {device}"
-        )
-    return True
-
-
 def check(text: str) -> Row:
     """Return each mount with the names of its units, and the drop-ins of units that no longer need a mount."""
     rows, left_over = [], []
@@ -77,23 +58,6 @@ def check(text: str) -> Row:
                 {**row, "unit": f"{name}.mount", "escaped": unit_name(row["device"]), "drop_ins": drop_ins}
             )
     return {"mounts": rows, "left_over": left_over}
-
-
-def make_filesystem(row: Row) -> None:
-    """Make a file system that looks like the empty directory which it will replace."""
-    run(f"mkfs.{row['type']}", *(word.format(row["uuid"]) for word in MKFS_OPTIONS[row["type"]]), row["device"])
-    root = tempfile.mkdtemp(dir="/run")
-    try:
-        run("mount", "-t", row["type"], row["device"], root)
-        if os.path.isdir(f"{root}/lost+found"):  # MySQL and others initialise only an empty directory
-            os.rmdir(f"{root}/lost+found")
-        if os.path.isdir(row.get("directory") or ""):
-            before = os.stat(row["directory"])
-            os.chown(root, before.st_uid, before.st_gid)
-            os.chmod(root, stat.S_IMODE(before.st_mode))
-    finally:
-        command_output("umount", root)
-        os.rmdir(root)
 
 
 def format_all(text: str) -> Row:

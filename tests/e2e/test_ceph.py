@@ -12,6 +12,7 @@ from itertools import pairwise
 from pathlib import Path
 
 import pytest
+import yaml
 
 from cluster_cli.security.secrets.store import Secrets
 from cluster_node.ceph.keys import new_key
@@ -345,7 +346,8 @@ def test_pacemaker_moves_an_image_with_its_files(ceph: Stack) -> None:
 
 def test_a_node_is_added_and_another_is_removed_after_its_data_has_moved(ceph: Stack) -> None:
     with writing(ceph):
-        run(ceph, "node", "add", "ceph4", "--like", "ceph2")
+        if "ceph4" not in ceph.workspace.topology.nodes:
+            run(ceph, "node", "add", "ceph4", "--like", "ceph2")
         run(ceph, "node", "remove", "ceph2", "--yes")
     state = ceph.status()["ceph"]
     assert sorted(row["node"] for row in state["osds"]) == ["ceph1", "ceph3", "ceph4"]
@@ -363,7 +365,7 @@ def test_writes_are_as_fast_as_with_a_minimal_configuration(ceph: Stack) -> None
         ceph.on(hosts[index].name, f"sh /root/hand.sh {index} {arguments}", SECONDS)
 
     def rate(prefix: str, size: int) -> float:
-        output = ceph.on("ceph3", f"{prefix} rados -p bench bench 8 write -b {size} -t 16", SECONDS)
+        output = ceph.on("ceph3", f"{prefix} rados -p bench bench 5 write -b {size} -t 16", SECONDS)
         return float(re.findall(r"Bandwidth \(MB/sec\): +([\d.]+)", output)[0])
 
     try:
@@ -382,3 +384,28 @@ def test_writes_are_as_fast_as_with_a_minimal_configuration(ceph: Stack) -> None
     finally:
         for host in hosts:
             ceph.on(host.name, "systemctl stop 'hand-*'; rm -rf /var/tmp/hand", SECONDS)
+
+
+def test_down_on_existing_machines_unmounts_and_erases_no_disk(ceph: Stack, tmp_path: Path) -> None:
+    workspace = ceph.workspace
+    topology = yaml.safe_load((ceph.folder / "topology.yml").read_text())
+    topology |= {"name": "ceph-machines", "provider": "existing", "lab": {}, "system": {"release": "trixie"}}
+    topology["ssh"] = {"key": workspace.host("app").vars["ansible_ssh_private_key_file"]}
+    topology["nodes"] = {
+        host.name: {
+            "address": host.address,
+            "addresses": {"storage": host.addresses["storage"]},
+            "osd_disks": list(workspace.topology.nodes[host.name].osd_disks),
+        }
+        for host in workspace.inventory.hosts
+    }
+    topology.pop("pacemaker", None)  # its controllers exist only in a lab
+    (tmp_path / "topology.yml").write_text(yaml.safe_dump(topology))
+    stored, label = workspace.topology.ceph.osds, "head -c 4096 /var/lib/cluster-disks/a | sha256sum"
+    before = [ceph.on(node, label) for node in stored]
+    ceph.on("app", "apt-get purge -y python3-botocore", SECONDS)  # it needs packages that `down` removes
+    done = cluster("down", tmp_path, "--yes", timeout=2 * SECONDS)
+    assert done.code == 0, done
+    assert [ceph.on(node, label) for node in stored] == before
+    assert ceph.on("ceph1", "pgrep 'ceph-|radosgw'; test -s /var/lib/cluster-ceph/mon/store.db/CURRENT") == ""
+    assert [ceph.on(node, "grep /srv/ /proc/mounts; true") for node in ("app", "vm")] == ["", ""]

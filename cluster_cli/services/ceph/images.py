@@ -51,7 +51,7 @@ def rules(topology: Topology) -> Iterator[Problem]:
         path = ("pacemaker", "groups", group, "filesystem")
         if name not in images:
             hint = did_you_mean(name, images) or "add it"
-            yield Problem((*path, "rbd"), f'there is no "{name}" under ceph.images', hint)
+            yield Problem((*path, "rbd"), f'`ceph` has no image "{name}"', hint)
         elif name in owners:
             message = f"{owners[name]} also mounts the image {name}, which would destroy its file system"
             yield Problem((*path, "rbd"), message, "use another image, or a share")

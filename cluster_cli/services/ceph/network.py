@@ -12,7 +12,7 @@ from cluster_cli.topology.ceph_nodes import all_nodes, daemons
 from cluster_cli.topology.frontends import Tls
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.sources import node_sources
-from cluster_node.ceph.tools import GATEWAY_PORT, MONITOR_PORT
+from cluster_node.ceph.tools import GATEWAY_PORT, MONITOR_PORT, MONITOR_PROCESS
 
 DAEMON_PORTS = range(7100, 7400)  # Ceph's own range would include Slurm's ports
 GATEWAY_NAME = "ceph-gateway"  # the name in the certificate of each gateway
@@ -25,7 +25,9 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     nodes, address_of = daemons(topology), traffic_addresses(topology, "storage")
     members = node_sources(topology, all_nodes(topology), "storage")
     for node in dict.fromkeys(ceph.monitors):
-        yield Listener(SECTION, node, MONITOR_PORT, "Ceph's monitor", "ceph-mon", members, address_of.get(node))
+        yield Listener(
+            SECTION, node, MONITOR_PORT, "Ceph's monitor", MONITOR_PROCESS, members, address_of.get(node)
+        )
     for node in dict.fromkeys((*nodes["mgr"], *nodes["osd"], *nodes["mds"])):
         yield Listener(SECTION, node, DAEMON_PORTS[0], "Ceph's daemons", "", members, last_port=DAEMON_PORTS[-1])
     if ceph.s3 and (balancer := topology.load_balancers.get(ceph.s3.through)):
@@ -34,14 +36,19 @@ def listeners(topology: Topology) -> Iterator[Listener]:
             yield Listener((*SECTION, "s3"), node, GATEWAY_PORT, "Ceph's S3 gateway", "radosgw", sources, address)
 
 
+def server_name(node: str) -> str:
+    """Return the name of a gateway in the load balancer, which allows fewer characters than a node's name."""
+    name = node.replace(".", "-")
+    return (name if name[0].isalpha() else f"n{name}")[:40].rstrip("-")
+
+
 def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
     """Yield the frontend of the gateway. The load balancer encrypts its own connections, too."""
     if not (topology.ceph and (gateway := topology.ceph.s3)):
         return
     options = f"ssl verify required ca-file {CA_FILE} verifyhost {GATEWAY_NAME}"
-    nodes = (node for node in gateway.nodes if node in topology.nodes)
     servers = {
-        "servers": {node.replace(".", "-")[:32]: {"node": node, "options": options} for node in nodes},
+        "servers": {server_name(node): {"node": node, "options": options} for node in gateway.nodes},
         "port": GATEWAY_PORT,
         "balance": "leastconn",
         "check": {"path": "/swift/healthcheck", "interval": "2s", "timeout": "2s", "rise": 1},

@@ -66,7 +66,7 @@ SECRETS = (
             leak_hint="delete it from secrets.yml, run `cluster up`, and give the clients the new value",
         )
         for name, purpose, generate in (
-            (ACCESS_KEY, "access key ID", lambda: secrets.token_hex(10).upper()),
+            (ACCESS_KEY, "access key ID", lambda: secrets.token_hex(16).upper()),
             (SECRET_KEY, "secret access key", hexadecimal_key),
         )
     ),

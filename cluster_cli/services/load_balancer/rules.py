@@ -53,7 +53,7 @@ def load_balancers_have_frontends(topology: Topology) -> Iterator[Problem]:
             # invalid, the missing frontends might be only a side effect, and this problem should be hidden. The
             # message therefore names all of them: validation drops every problem whose message names an
             # invalid section (topology/validation.py).
-            message = "has no frontends, and no databases, caches, shares or kubernetes use it"
+            message = "has no frontends, and no databases, caches, shares, ceph or kubernetes use it"
             yield Problem(("load_balancers", name), message, "add `frontends: {web: {bind: 80, backend: web}}`")
 
 

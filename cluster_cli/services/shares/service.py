@@ -31,7 +31,7 @@ from cluster_cli.topology.shares import BRICKS_DIRECTORY
 
 BRICK_METRICS_UNIT = "cluster-share-copies"
 ALL_MOUNTS_UNIT, MOUNT_MONITOR_UNIT = "cluster-shares", "cluster-share-mounts"
-CLIENT_PACKAGES = {"": "share_mounts", "ceph": "ceph", "ceph-fuse": "ceph/fuse"}
+CLIENT_PACKAGES = {"": "share_mounts", "ceph": "ceph", "fuse.ceph": "ceph/fuse"}  # by the type of the mount
 DATA_ADVICE = {
     "gluster": "To move its files, copy them from a mounted volume first, and later to the new share",
     "nfs": "To move its files, copy them from the exported directories to the new share",

@@ -94,7 +94,7 @@ def share_mounts_vars(topology: Topology, node: str) -> dict[str, Any]:
     if not node_mounts:
         return {}
     # A container cannot use the kernel's client.
-    ceph_client = {"client": "ceph-fuse" if topology.shares_kernel(node) else "ceph", "user": f"node-{node}"}
+    ceph_client = {"client": "fuse.ceph" if topology.shares_kernel(node) else "ceph", "user": f"node-{node}"}
     return {
         "share_mounts_list": [
             {"name": name, "path": path, "servers": list(node_addresses(address_of, share.members))}

@@ -23,8 +23,8 @@ argument_specs:
             description: Addresses of the GlusterFS nodes that store a brick of the share.
           client:
             type: str
-            choices: [glusterfs, ceph, ceph-fuse]
-            description: The client that mounts the share. Without it, that of GlusterFS.
+            choices: [glusterfs, ceph, fuse.ceph]
+            description: Type of the mount. Without it, that of GlusterFS.
           user:
             type: str
             description: The node's name as a client of Ceph.

@@ -1,4 +1,6 @@
 ---
 - name: Install the clients
   cluster.core.packages:
-    name: "{{ lookup('cluster.core.platform', 'packages', *(__share_mounts_clients | map('extract', __share_mounts_packages))) }}"
+    name: >-
+      {{ lookup('cluster.core.platform', 'packages',
+                *(__share_mounts_clients | map('extract', {'glusterfs': 'share_mounts', 'ceph': 'ceph', 'fuse.ceph': 'ceph/fuse'}))) }}

@@ -6,7 +6,6 @@ __share_mounts_settings: /etc/cluster/share-mounts.json
 __share_mounts_program: /usr/local/lib/cluster/share-mounts
 
 __share_mounts_clients: "{{ share_mounts_list | map(attribute='client', default='glusterfs') | unique }}"
-__share_mounts_packages: {glusterfs: share_mounts, ceph: ceph, ceph-fuse: ceph/fuse}
 
 __share_mounts_paths: "{{ share_mounts_list | items2dict(key_name='path', value_name='name') }}"
 

@@ -5,7 +5,7 @@
 name: c-ceph
 provider: podman
 lab: {release: trixie}
-network: {subnet: 10.89.176.0/24}
+network: {subnet: 10.89.182.0/24}
 
 nodes:
   n[1:3]:

@@ -45,7 +45,8 @@ def test_every_engine_is_tested() -> None:
         for entry in getattr(subject.topology, section).values()
     }
     assert ("caches", "valkey") in used
-    assert {*engines()} - used == {("load_balancers", "lvs")}  # see tests/e2e/test_lvs.py
+    # See tests/e2e/test_lvs.py. A share in Ceph has no listener of its own; the example `ceph` has one.
+    assert {*engines()} - used == {("load_balancers", "lvs"), ("shares", "cephfs")}
 
 
 @pytest.mark.parametrize("subject", SUBJECTS, ids=str)

@@ -12,6 +12,7 @@ from cluster_cli.contract.status import QueryResults
 from cluster_cli.operations.existing.disks import new_disks
 from cluster_cli.render.load import parse
 from cluster_cli.render.node_edits.disks import with_osd_disks
+from cluster_cli.render.node_edits.removing import remove
 from cluster_cli.services.ceph import precheck, service, status
 from cluster_cli.services.ceph.own_backups import own_backups_warning
 from cluster_cli.topology.ceph_nodes import failure_domain
@@ -133,6 +134,15 @@ def test_a_change_of_disks_affects_one_node_and_keeps_comments(own, old, expecte
     assert [node.osd_disks for node in parse(changed).nodes.values()][:2] == [expected, (DISK,)]
     assert ("# bay 2" in changed) == ("# bay 2" in text)
     assert with_osd_disks(changed, "c1", expected, old, "/dev/vg/new") == changed
+
+
+def test_a_node_leaves_a_range_whose_other_nodes_also_have_their_own_entries():
+    text = TEXT.replace("c[1:3]", "c[1:4]").replace("  web:", "  c4: {site: south}\n  web:")
+    nodes = parse(remove(text.replace("[c1, c2]", "[c1, c3]"), "c2")).nodes
+    assert [(name, str(node.address), node.site, node.osd_disks) for name, node in nodes.items()][:2] == [
+        ("c1", "10.0.0.31", "north", (DISK,)),
+        ("c3", "10.0.0.33", "west", (DISK,)),
+    ]
 
 
 def test_only_unlisted_osds_lose_their_weight(monkeypatch):
