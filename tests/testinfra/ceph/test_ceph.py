@@ -1,6 +1,7 @@
 """Tests of Ceph: the daemons work, the traffic is encrypted, and a client can write and read."""
 
 import json
+import time
 
 import filesystems
 import pytest
@@ -49,8 +50,14 @@ def test_daemons_are_members_of_the_cluster(node, host):
 
 def test_all_data_can_be_used_and_the_manager_has_its_modules(node, host):
     only_with(node, "mon")
-    state = json.loads(host.check_output("sudo timeout 60 ceph status --format=json"))
-    assert [row for row in state["pgmap"]["pgs_by_state"] if "active" not in row["state_name"].split("+")] == []
+    deadline = time.monotonic() + 60  # the first object that the gateway stores creates a pool
+    while True:
+        state = json.loads(host.check_output("sudo timeout 60 ceph status --format=json"))
+        inactive = [row for row in state["pgmap"]["pgs_by_state"] if "active" not in row["state_name"].split("+")]
+        if not inactive or time.monotonic() > deadline:
+            break
+        time.sleep(2)
+    assert inactive == []
     assert [code for code in state["health"]["checks"] if code.startswith(("MGR_MODULE", "AUTH_"))] == []
     assert state["health"]["status"] != "HEALTH_ERR", state["health"]["checks"]
 
