@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.rolling.changes import Options, Result, apply_topology, report_diff
 from cluster_cli.operations.topology_change import Refusal, prepare_change
@@ -39,6 +40,12 @@ def change_disk(request: DiskChange) -> Result:
     refuse_unknown(topology, request, node.osd_disks)
     lab_name = new.removeprefix(LAB_DISK) if new.startswith(LAB_DISK) and topology.traits.chooses_kernels else ""
 
+    if request.size and lab_name in node.disks and request.size != node.disks[lab_name].size:
+        message = f"{name} already has {new}, with {node.disks[lab_name].size}"
+        raise ClusterError(message, hint="remove --size, or choose another name", code=Exit.USAGE)
+    if old and old not in node.osd_disks:
+        tell(f"{old} is not a disk of {name}, and {new} already is; this only finishes an earlier replacement")
+
     def edit(text: str) -> str:
         if lab_name and lab_name not in node.disks:
             size = request.size or next((disk.size for disk in node.disks.values()), DEFAULT_SIZE)
@@ -46,7 +53,7 @@ def change_disk(request: DiskChange) -> Result:
         return with_osd_disks(text, name, node.osd_disks, old, new)
 
     verb = "replace" if old and new else "add" if new else "remove"
-    hint = "correct the disk's name" if new else f"add another disk first: cluster disk add {name} DISK"
+    hint = "correct the command" if new else f"add another disk first: cluster disk add {name} DISK"
     changed = prepare_change(workspace, [name], edit, Refusal(f"the disks of {name} were not changed", hint))
     result = Result(f"disk {verb}", [name])
     report_diff(changed, result)

@@ -31,7 +31,8 @@ def lab_node_problems(cluster: Cluster, name: str, node: Node) -> Iterator[Probl
     if node.kernel == "shared" and users:
         yield Problem((*path, "kernel"), f"{users[0]} needs a node with its own kernel", "remove `kernel`")
     elif node.kernel != "own" and not users:
-        fields = HARDWARE[:-1] if node.osd_disks else HARDWARE  # Ceph can use files as its disks
+        # Ceph can use files as disks, and a disk that has left it stays with its node.
+        fields = HARDWARE[:-1] if cluster.topology.ceph or node.osd_disks else HARDWARE
         for field in (field for field in fields if getattr(node, field)):
             message = f"`{field}` applies only to a node with its own kernel"
             yield Problem((*path, field), message, "add `kernel: own`, or remove it")

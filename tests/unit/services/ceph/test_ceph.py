@@ -16,6 +16,7 @@ from cluster_cli.render.node_edits.removing import remove
 from cluster_cli.services.ceph import precheck, service, status
 from cluster_cli.services.ceph.own_backups import own_backups_warning
 from cluster_cli.topology.ceph_nodes import failure_domain
+from cluster_cli.topology.templates import render_template
 from cluster_node.ceph import osds
 from cluster_node.ceph.existing import label
 from cluster_node.ceph.status import groups
@@ -143,6 +144,12 @@ def test_a_node_leaves_a_range_whose_other_nodes_also_have_their_own_entries():
         ("c1", "10.0.0.31", "north", (DISK,)),
         ("c3", "10.0.0.33", "west", (DISK,)),
     ]
+
+
+def test_a_lab_node_can_give_up_its_last_disk():
+    text = render_template("ceph", "store").replace("ceph[1:3]", "ceph[1:4]")
+    emptied = with_osd_disks(text, "ceph4", ["/dev/disk/by-id/lab-a"], "/dev/disk/by-id/lab-a", "")
+    assert parse(emptied).nodes["ceph4"].osd_disks == ()
 
 
 def test_only_unlisted_osds_lose_their_weight(monkeypatch):
