@@ -101,3 +101,6 @@
 
 - name: Set up Grafana
   ansible.builtin.import_playbook: grafana.yml
+
+- name: Set up Zabbix
+  ansible.builtin.import_playbook: zabbix.yml

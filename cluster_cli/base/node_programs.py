@@ -4,6 +4,7 @@ import ast
 import re
 from collections.abc import Iterator
 from functools import cache
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
@@ -67,6 +68,17 @@ def managed_files(program: str, path: str, python: str = "") -> list[dict[str, A
     return [
         {"path": f"{path}/{name}", "content": text, "validate": VALIDATE_COMMAND, "folder": path}
         for name, text in files.items()
+    ]
+
+
+def library_files(package: str, path: str) -> list[dict[str, Any]]:
+    """Return the modules of an installed package of pure Python, as further files of the program at `path`."""
+    if not (spec := find_spec(package)) or not spec.origin:
+        raise ClusterError(f"the Python package {package} is missing", hint="install `cluster` again")
+    folder = Path(spec.origin).parent
+    return [
+        {"path": f"{path}/{file.relative_to(folder.parent)}", "content": file.read_text("utf-8"), "folder": path}
+        for file in sorted(folder.rglob("*.py"))
     ]
 
 

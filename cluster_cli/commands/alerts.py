@@ -15,6 +15,7 @@ from cluster_cli.commands.options import cluster_argument, output_option
 def command(context: click.Context, cluster: Path, output: str) -> None:
     """List the alerts that are firing. If several monitoring nodes report an alert, it is listed once.
 
+    Zabbix's problems of the severity Warning or higher count as alerts.
     The list also shows which alerts are silenced, and which are inhibited
     (suppressed while another alert fires).
 
@@ -22,8 +23,8 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
     Exit codes:
       0  no alert is firing
       1  an alert is firing
-      2  the topology has no `monitoring` section
-      4  no monitoring node answers
+      2  the topology has neither `monitoring` nor `zabbix`
+      4  no monitoring node answers, or Zabbix does not
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.alerts import alerts_text
@@ -38,4 +39,4 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
 
         show(alerts_text(document))
     firing = any(row["state"] == "firing" for row in document["alerts"])
-    context.exit(int(Exit.FAILED if firing else Exit.OK))
+    context.exit(int(Exit.FAILED if firing else Exit.UNREACHABLE if document.get("unknown") else Exit.OK))

@@ -146,6 +146,11 @@ spark:
   clients: [lb2]
   source: https://downloads.example.com/spark-4.3.0-bin-hadoop3.tgz
   checksum: 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08""",
+    "zabbix": """\
+zabbix:
+  existing: {url: "https://zabbix.example.com", token: zabbix_token, addresses: [192.0.2.10]}
+  templates: {ICMP Ping: [web1, web2]}
+  macros: {CPU.UTIL.CRIT: 95}""",
     "applications": """\
 applications:
   shop: {nodes: [web1, web2], user: www-data, databases: {main: shop}, secrets: [session_key]}""",

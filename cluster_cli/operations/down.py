@@ -11,6 +11,7 @@ from cluster_cli.nodes import contact, ssh
 from cluster_cli.nodes.lock.nodes import refuse_busy
 from cluster_cli.operations.additional_python import prepare_removal
 from cluster_cli.operations.up import CONTACT, contact_all
+from cluster_cli.operations.zabbix import disable_hosts
 from cluster_cli.providers.interface import Notify
 from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.stages import REMOVE_STAGE, RETIRE_STAGE
@@ -25,6 +26,7 @@ def destroy_nodes(workspace: Workspace, notify: Notify) -> list[str]:
     provider = open_provider(workspace)
     with record_command(workspace, "down", {}):
         refuse_busy(workspace)
+        disable_hosts(workspace)
         ssh.close_all(workspace.inventory.hosts)
         removed = provider.destroy(notify)
         workspace.paths.known_hosts.unlink(missing_ok=True)
@@ -38,6 +40,8 @@ def uninstall(
     verb, arguments = ("node-remove", {"nodes": nodes}) if nodes else ("down", {})
     stages = [CONTACT, REMOVE_STAGE.name]
     with record_run(workspace, verb, stages, arguments=arguments, detail=detail, skip_secrets=not nodes) as run:
+        if not nodes:
+            disable_hosts(workspace)
         outcome, undone = remove_from_machines(run, nodes)
         run.code = outcome.code
     for node_result in undone:

@@ -100,9 +100,12 @@ PACKAGES = {
     "web/apache": ("apache2",),
     "web/nginx": (NGINX,),
     "web/php": ("php-{}",),  # for fpm, and for each extension
+    "zabbix_agent": ("zabbix-agent2",),
+    "zabbix_server": (MARIADB[1], NGINX, "php-fpm", "php-mysql", "zabbix-frontend-php", "zabbix-server-mysql"),
     "zookeeper": ("zookeeper",),
 }
-NOT_IN_12 = ("ceph", "kubernetes", "slurm", "spark")  # the beginnings of the entries that need Debian 13
+# The beginnings of the entries that need Debian 13.
+NOT_IN_12 = ("ceph", "kubernetes", "slurm", "spark", "zabbix_server")
 MYSQL_USERS = ("backup/mysql", "group_replication", "replication/mysql")  # the entries with MySQL's server
 APACHE = Apache(
     program=PACKAGES["web/apache"][0],

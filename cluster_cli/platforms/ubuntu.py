@@ -41,7 +41,8 @@ NAMES = replace(
     rsyslog_profile="/etc/apparmor.d/cluster-rsyslogd",
     crash_reporter="apport",
 )
-KERNEL_PARTS = ("drbd", "san_target")
+# The package with the kernel modules of the first two depends on the flavour of the kernel.
+UNSUPPORTED = ("drbd", "san_target", "zabbix")
 UBUNTU_24 = replace(
     DEBIAN_13,
     release="noble",
@@ -52,8 +53,7 @@ UBUNTU_24 = replace(
     has_been_run=False,
     upgrades_in_place=False,
     packages={
-        # The package with these modules depends on the flavour of the kernel.
-        **{name: packages for name, packages in DEBIAN_12.packages.items() if not name.startswith(KERNEL_PARTS)},
+        **{name: packages for name, packages in DEBIAN_12.packages.items() if not name.startswith(UNSUPPORTED)},
         "pacemaker": (*PACKAGES["pacemaker"][:-1], "resource-agents-extra"),
     },
     lacks=frozenset({*MYSQL_USERS, "redis:valkey", "redis/server:valkey"}),

@@ -35,6 +35,7 @@ from cluster_cli.services.slurm.service import SLURM
 from cluster_cli.services.spark.service import SPARK
 from cluster_cli.services.ssh_trust import SSH_TRUST
 from cluster_cli.services.web.service import WEB
+from cluster_cli.services.zabbix.service import ZABBIX
 
 SERVICES: tuple[Service, ...] = (
     MOUNTS,
@@ -71,4 +72,5 @@ SERVICES: tuple[Service, ...] = (
     LOGS,
     MONITORING,
     GRAFANA,
+    ZABBIX,
 )

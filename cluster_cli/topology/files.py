@@ -53,6 +53,9 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
         resolve_path(path, name), folder=False
     ):
         yield Problem(("spark", "source"), f"there is no file {name}", "specify an existing archive")
+    existing = topology.zabbix and topology.zabbix.existing
+    if existing and (name := existing.authority or "") and not exists(resolve_path(path, name), folder=False):
+        yield Problem(("zabbix", "existing", "authority"), f"there is no file {name}", "specify an existing file")
     for field_path, name in certificate_files(topology):
         if not exists(resolve_path(path, name), folder=False):
             yield Problem(field_path, f"there is no file {name}", "specify an existing file")

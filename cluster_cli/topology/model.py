@@ -59,6 +59,7 @@ from cluster_cli.topology.slo import Slo
 from cluster_cli.topology.slurm import Slurm
 from cluster_cli.topology.spark import Spark
 from cluster_cli.topology.web import Web
+from cluster_cli.topology.zabbix import Zabbix
 
 
 class Network(Model):
@@ -308,6 +309,9 @@ class Topology(Model):
         "certificate authorities and host keys.",
     )
     monitoring: Monitoring | None = Field(default=None, description="Metrics of all nodes, and alerts.")
+    zabbix: Zabbix | None = Field(
+        default=None, description="Monitoring by Zabbix: your own, or one in the cluster."
+    )
     slo: Slo = Field(
         default_factory=Slo,
         description="Service level objectives: limits on how much a failure affects clients. `cluster drill` "

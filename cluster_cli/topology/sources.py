@@ -131,6 +131,8 @@ def application_sources(topology: Topology, path: FieldPath) -> Sources:
     nodes = tuple(node for row in users for node in row.nodes)
     if topology.slurm and path[:2] == ("databases", topology.slurm.accounting.database):
         nodes += topology.slurm.controllers
+    if topology.zabbix and topology.zabbix.server and path[:2] == ("databases", topology.zabbix.server.database):
+        nodes += topology.zabbix.server.nodes
     return tuple(dict.fromkeys((*node_sources(topology, nodes), *node_sources(topology, nodes, "service"))))
 
 

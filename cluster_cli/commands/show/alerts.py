@@ -19,7 +19,7 @@ def alerts_text(document: Document) -> Group:
         for node, row in document["watchers"].items()
         if row["why"]
     ]
-    if not document["alerts"]:
+    if not document["alerts"] and not document.get("unknown"):
         return Group(*unreachable, Text("no alerts are firing", style="green"))
     return Group(*unreachable, *(line for row in document["alerts"] for line in alert_lines(row)))
 

@@ -38,6 +38,6 @@ SECRETS = (
         "the password of account <account> in database <database>",
         password,
         application_secret_names,
-        (*STAGES, "slurm"),
+        (*STAGES, "slurm", "zabbix"),
     ),
 )

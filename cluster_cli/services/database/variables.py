@@ -13,6 +13,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import MONITORING_ACCOUNT
 from cluster_cli.topology.names import group_name
 from cluster_cli.topology.site_pairs import first_site
+from cluster_cli.topology.zabbix import ACCOUNT
 
 NO_READS_LAG = -1  # the lag limit for a node that must serve no reads; any real lag exceeds this limit
 
@@ -23,6 +24,7 @@ def server_vars(topology: Topology, node: str, mode: str) -> dict[str, Any]:
     if entry is None:
         return {}
     database_name, database = entry
+    watchers = [*([MONITORING_ACCOUNT] if topology.monitoring else []), *([ACCOUNT] if topology.zabbix else [])]
     variables = {
         "name": group_name(topology, database_name),
         "node": node,
@@ -42,7 +44,7 @@ def server_vars(topology: Topology, node: str, mode: str) -> dict[str, Any]:
             }
             for account, settings in database.accounts.items()
         ],
-        **({"watcher": MONITORING_ACCOUNT} if topology.monitoring else {}),
+        **({"watcher": ",".join(watchers)} if watchers else {}),
         **server_options(database),
         "memory_percent": database.memory_percent,
     }

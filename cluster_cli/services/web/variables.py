@@ -11,6 +11,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.platforms import platform_of
 from cluster_cli.topology.walks import backends
 from cluster_cli.topology.web import Php
+from cluster_cli.topology.zabbix import WEB_STATUS_PORT
 
 
 def web_vars(topology: Topology, access: Access, name: str) -> dict[str, Any]:
@@ -21,6 +22,7 @@ def web_vars(topology: Topology, access: Access, name: str) -> dict[str, Any]:
     return {
         "web_engine": next(iter(services.values())).engine,
         "web_node_name": name,
+        **({"web_status_port": WEB_STATUS_PORT} if topology.zabbix else {}),
         "web_sites": [
             {
                 "name": key,

@@ -390,6 +390,25 @@ coordination: # small stores for locks, leader elections and configuration
 #     colocation: [{resource: files, with_resource: queue, with_role: Promoted}]
 #     order: [{first: queue, first_action: promote, then: files, then_action: start, kind: Mandatory}]
 
+# zabbix: # an agent on every node; `cluster init --template zabbix` has a lab
+#   server: # Zabbix itself, which needs Debian 13
+#     nodes: [zbx1, zbx2]
+#     database: main
+#     account: zabbix
+#     through: edge
+#     port: 8443
+#     failover_delay: 30s
+#     config: CacheSize=256M # your own lines for zabbix_server.conf
+#   existing: # instead of `server`: the Zabbix that you already have
+#     url: https://zabbix.example.com
+#     token: zabbix_token # the name of a secret
+#     addresses: [192.0.2.10]
+#     proxy: rack-a
+#     authority: zabbix-ca.pem
+#   templates: {ICMP Ping: [web1]}
+#   macros: {CPU.UTIL.CRIT: 95}
+#   agent_config: UserParameter=orders.waiting,cat /run/shop/waiting
+
 # slurm: # needs Debian 13; `cluster init --template slurm` has a lab
 #   controllers: [ctl1, ctl2]
 #   login: [login]

@@ -12,3 +12,6 @@ web_sites:
 
 # Name of this node in the health page and in the header X-Served-By.
 web_node_name: "{{ ansible_facts['hostname'] }}"
+
+# Port on 127.0.0.1 at which the web server shows its counters; 0 for none.
+web_status_port: 0

@@ -53,6 +53,9 @@ argument_specs:
           config:
             type: str
             description: Additional lines for the server block of nginx, or the VirtualHost of apache.
+      web_status_port:
+        type: int
+        description: Port on 127.0.0.1 at which the web server shows its counters; 0 for none.
       web_node_name:
         type: str
         description: Name of this node in the health page and in the header X-Served-By.

@@ -21,6 +21,7 @@ from cluster_cli.services.san.service import SAN
 from cluster_cli.services.sites.service import SITES
 from cluster_cli.services.slurm.service import SLURM
 from cluster_cli.services.spark.service import SPARK
+from cluster_cli.services.zabbix.service import ZABBIX
 from cluster_cli.topology.model import Topology
 
 from .command import CHECKOUT
@@ -582,6 +583,7 @@ CASES: tuple[Case, ...] = (
     Case("SlurmAccountingDown", *single_series("cluster_slurm_accounting_up", 0, 1)),
     Case("SlurmNodeOut", *single_series("cluster_slurm_node_faulty", 1, 0, node="n4")),
     Case("SlurmGpuFault", *single_series("cluster_slurm_gpu_well", 0, 1, instance="n4", gpu="1")),
+    Case("ZabbixDown", *single_series("cluster_unit_active", 0, 1, unit="zabbix-server")[:2], {}),
     Case("KubernetesDnsDown", *single_series("cluster_kubernetes_dns_pods", 0, 1)),
     Case(
         "KubernetesServerDown", *single_series("cluster_kubernetes_server_up", 0, 1, instance="n1", server="etcd")
@@ -834,6 +836,8 @@ def all_groups() -> list[dict[str, Any]]:
     site_rules += [alert.as_rule() for alert in SLURM.alerts(slurm, failover.monitoring)]
     spark = parse(FAILOVER.with_name("spark.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in SPARK.alerts(spark, failover.monitoring)]
+    zabbix = parse(FAILOVER.with_name("zabbix.yml").read_text(encoding="utf-8"))
+    site_rules += [alert.as_rule() for alert in ZABBIX.alerts(zabbix, failover.monitoring)]
     san = parse(FAILOVER.with_name("san.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in SAN.alerts(san, failover.monitoring)]
     replicated = parse(FAILOVER.with_name("drbd.yml").read_text(encoding="utf-8"))

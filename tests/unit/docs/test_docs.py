@@ -216,6 +216,7 @@ def test_the_picture_of_the_lab_is_up_to_date(tmp_path: Path) -> None:
         ("jobs", "spark"),
         ("lake", "hadoop"),
         ("store", "san"),
+        ("watch", "zabbix"),
     ],
 )
 def test_the_picture_of_a_template_is_up_to_date(tmp_path: Path, name: str, template: str) -> None:

@@ -25,6 +25,7 @@ def test_the_templates_are_listed() -> None:
         "slurm",
         "spark",
         "web",
+        "zabbix",
     ]
 
 

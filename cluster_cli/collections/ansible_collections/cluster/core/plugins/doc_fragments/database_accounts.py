@@ -10,7 +10,7 @@ class ModuleDocFragment:
 options:
   schemas: {description: Schemas to create., type: list, elements: str, default: []}
   watcher:
-    description: System account for monitoring. It may read the server's state over the socket. Empty for none.
+    description: System accounts, joined by commas, that may read the server's state over the socket.
     type: str
     default: ''
   accounts:

@@ -9,7 +9,7 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.cluster.core.plugins.plugin_utils.node_platform import node_platform
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.base.node_programs import managed_files, program_script
+from cluster_cli.base.node_programs import library_files, managed_files, program_script
 from cluster_cli.platforms import PYTHON_FOLDER
 
 DOCUMENTATION = r"""
@@ -34,6 +34,10 @@ options:
       - Where the program is installed.
       - Without this option, the lookup returns the source of the program, as one script, to be piped into Python.
     type: str
+  library:
+    description: A package of pure Python on the control machine, which is installed in the program's directory.
+    type: str
+    default: ''
 """
 
 EXAMPLES = r"""
@@ -63,6 +67,9 @@ class LookupModule(LookupBase):  # type: ignore[misc]
         path = self.get_option("path")
         python = f"{PYTHON_FOLDER}/python3" if path and node_platform(self._templar, variables).python else ""
         try:
-            return [managed_files(term, path, python) if path else program_script(term) for term in terms]
+            if not path:
+                return [program_script(term) for term in terms]
+            library = library_files(name, path) if (name := self.get_option("library")) else []
+            return [managed_files(term, path, python) + library for term in terms]
         except ClusterError as error:
             raise AnsibleError(str(error)) from None

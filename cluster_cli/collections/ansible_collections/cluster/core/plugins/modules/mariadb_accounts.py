@@ -149,8 +149,8 @@ def needed_statements(
     yield from (f"DROP USER ''@'{host}'" for user, host in accounts if user == "")
     if (DOORBELL, "localhost") not in accounts:
         yield f"CREATE USER `{DOORBELL}`@localhost IDENTIFIED VIA unix_socket"
-    if watcher:
-        yield from monitoring_statements(server, accounts, watcher)
+    for name in filter(None, watcher.split(",")):
+        yield from monitoring_statements(server, accounts, name)
     for account in wanted_accounts:
         name, clause = (
             account["name"],

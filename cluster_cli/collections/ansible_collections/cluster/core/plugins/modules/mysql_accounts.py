@@ -121,8 +121,8 @@ def needed_statements(
     yield from privilege_statements(
         account_name, [] if is_new else show_grants(server, account_name), health_check, OWNER
     )
-    if watcher:
-        yield from system_account_statements(server, accounts, watcher, MONITORING_PRIVILEGES)
+    for name in filter(None, watcher.split(",")):
+        yield from system_account_statements(server, accounts, name, MONITORING_PRIVILEGES)
     yield from system_account_statements(server, accounts, BACKUP_ACCOUNT, BACKUP_PRIVILEGES)
     for account in wanted_accounts:
         yield from account_statements(server, accounts, account)

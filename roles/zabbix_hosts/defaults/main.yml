@@ -1,0 +1,3 @@
+---
+zabbix_hosts_api: {}
+zabbix_hosts_proxy: ''
