@@ -93,6 +93,9 @@
 - name: Set up Spark
   ansible.builtin.import_playbook: spark.yml
 
+- name: Set up OpenSearch
+  ansible.builtin.import_playbook: opensearch.yml
+
 - name: Collect logs
   ansible.builtin.import_playbook: logs.yml
 

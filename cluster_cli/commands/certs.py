@@ -147,8 +147,8 @@ def browser(cluster: Path, days: int, passphrase_file: Path | None, file: Path) 
 
     FILE is in the PKCS #12 format, and is encrypted with a passphrase. The
     certificate gives access to the status page, Prometheus and Alertmanager
-    on the monitoring nodes. The certificate cannot be revoked, so keep its
-    lifetime short.
+    on the monitoring nodes, and to the log index. The certificate cannot be
+    revoked, so keep its lifetime short.
 
     \b
     cluster certs browser -C shop shop.p12

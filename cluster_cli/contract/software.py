@@ -2,8 +2,18 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from cluster_cli.topology.problems import FieldPath
+
+
+class Pin(NamedTuple):
+    """One build of a package of conda-forge, which a lab fetches."""
+
+    name: str
+    version: str
+    build: str
+    sha256: str
 
 
 @dataclass(frozen=True)

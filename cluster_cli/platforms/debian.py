@@ -74,6 +74,8 @@ PACKAGES = {
     "nginx": (AUTHORITIES, NGINX, "libnginx-mod-stream"),
     "node_exporter": ("prometheus-node-exporter",),
     "ntp": ("chrony",),
+    "opensearch": (JAVA, NGINX),
+    "opensearch/dashboards": ("opensearch-dashboards",),
     "pacemaker": (KMOD, "pacemaker", "pacemaker-cli-utils", "psmisc", "resource-agents"),
     "prometheus": ("prometheus",),
     "quorum_device": ("corosync-qnetd", OPENSSL),
@@ -105,7 +107,7 @@ PACKAGES = {
     "zookeeper": ("zookeeper",),
 }
 # The beginnings of the entries that need Debian 13.
-NOT_IN_12 = ("ceph", "kubernetes", "slurm", "spark", "zabbix_server")
+NOT_IN_12 = ("ceph", "kubernetes", "opensearch", "slurm", "spark", "zabbix_server")
 MYSQL_USERS = ("backup/mysql", "group_replication", "replication/mysql")  # the entries with MySQL's server
 APACHE = Apache(
     program=PACKAGES["web/apache"][0],

@@ -32,3 +32,11 @@ def lab_software(version: str, notify: Callable[[str], None]) -> Path:
     from cluster_cli.providers.containers.kubernetes.software import ensure_software
 
     return ensure_software(version, notify)
+
+
+def lab_opensearch(version: str) -> Path:
+    """Return a lab's archive of OpenSearch. It is built if it is missing. Raises ClusterError."""
+    from cluster_cli.providers.containers.conda import ensure_archive
+    from cluster_cli.services.opensearch.variables import LAB_PINS
+
+    return ensure_archive(LAB_PINS[version], "libexec/opensearch")

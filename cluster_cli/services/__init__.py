@@ -26,6 +26,7 @@ from cluster_cli.services.monitoring.service import MONITORING
 from cluster_cli.services.mounts import MOUNTS
 from cluster_cli.services.network.service import NETWORK
 from cluster_cli.services.ntp import NTP
+from cluster_cli.services.opensearch.service import OPENSEARCH
 from cluster_cli.services.pacemaker.service import PACEMAKER
 from cluster_cli.services.san.service import SAN
 from cluster_cli.services.selinux import SELINUX
@@ -69,6 +70,7 @@ SERVICES: tuple[Service, ...] = (
     HADOOP,
     KUBERNETES,
     SPARK,
+    OPENSEARCH,
     LOGS,
     MONITORING,
     GRAFANA,

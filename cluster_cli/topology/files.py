@@ -42,6 +42,11 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
         resolve_path(path, archive), folder=False
     ):
         yield Problem(("hadoop", "source"), f"there is no file {archive}", "specify Apache's binary archive")
+    search = topology.logs and topology.logs.search
+    if search and search.local_source and not exists(resolve_path(path, search.local_source), folder=False):
+        yield Problem(
+            ("logs", "search", "source"), f"there is no file {search.source}", "specify an existing archive"
+        )
     yield from site_hook_problems(topology, path)
     yield from repository_key_problems(topology, path)
     yield from error_page_problems(topology, path)

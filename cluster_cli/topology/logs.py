@@ -2,23 +2,13 @@
 
 from typing import Annotated
 
-from pydantic import Field, PlainSerializer
+from pydantic import Field
 
 from cluster_cli.topology.base import Model, NodeList
-from cluster_cli.topology.fields import (
-    DAY,
-    DurationRange,
-    FilePath,
-    Name,
-    SecretName,
-    Size,
-    TextFormat,
-    Url,
-    duration_text,
-)
+from cluster_cli.topology.fields import DAY, FilePath, Name, SecretName, Size, TextFormat, Url
+from cluster_cli.topology.log_search import LogRetention, LogSearch
 
 LOGS_PORT = 2514  # for RELP over mutual TLS; RELP has no registered port
-LogRetention = Annotated[int, DurationRange("1d", "3650d"), PlainSerializer(duration_text)]
 Index = Annotated[
     str,
     TextFormat(
@@ -102,3 +92,11 @@ class Logs(Model):
         description="External systems that also receive all new logs, by name. Each receiving node forwards its "
         "logs to these systems.",
     )
+    search: LogSearch | None = Field(
+        default=None, description="An index of the logs in OpenSearch, for fast searches. Default: none."
+    )
+
+    @property
+    def is_shipped(self) -> bool:
+        """Return whether the receivers forward the logs, to external systems or to the index."""
+        return bool(self.ship or self.search)

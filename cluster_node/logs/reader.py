@@ -3,6 +3,8 @@
 TIME NODE SERVICE SEVERITY UID SPEAKER[PID]: MESSAGE
 
 SPEAKER is the syslog identifier of the program. Times are in UTC, so that they sort as text.
+With --count, each line is NODE SERVICE NUMBER. With --index, the log index answers if it can. If it cannot, the
+files are read, and a line that begins with "# " on standard error says why.
 
 Exit codes:
   0  success
@@ -17,11 +19,15 @@ import select
 import subprocess
 import sys
 import time
-from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Iterator, Mapping
 from datetime import datetime, timezone
 from itertools import groupby
 from pathlib import Path
+
+from cluster_node.logs import index
+from cluster_node.logs.query import Query
+from cluster_node.logs.shipper.endpoint import NotAcceptedError
 
 LOG_DIRS = {"logs": Path("/var/log/cluster/logs"), "security": Path("/var/log/cluster/security")}
 UNIT = "cluster-log-receiver"  # also the name of the account that runs the receiver
@@ -49,6 +55,13 @@ def parse_args(args: list[str]) -> argparse.Namespace:
     parser.add_argument("--service", action="append", default=[])
     parser.add_argument("--security", action="store_true")
     parser.add_argument("--follow", action="store_true")
+    parser.add_argument("--word", action="append", default=[])
+    parser.add_argument(
+        "--hex-word", action="append", dest="word", type=lambda text: os.fsdecode(bytes.fromhex(text))
+    )
+    parser.add_argument("--field", action="append", default=[], metavar="NAME=VALUE")
+    parser.add_argument("--count", action="store_true")
+    parser.add_argument("--index", action="store_true")
     return parser.parse_args(args)
 
 
@@ -64,12 +77,29 @@ def show(options: argparse.Namespace) -> int:
         print(error, file=sys.stderr)
         return 2
     services = tuple(map(service_name, options.service))
-    query = Query(format_timestamp(after), until, tuple(options.node), services, options.security)
+    fields = [field.partition("=")[::2] for field in options.field]
+    since = format_timestamp(after)
+    query = Query(since, until, tuple(options.node), services, options.security, options.word, fields)
     if options.follow:
         follow(query, LOG_DIRS, after)
     else:
-        sys.stdout.writelines(read_records(query, LOG_DIRS, after))
+        sys.stdout.writelines(answer(query, after, count=options.count, use_index=options.index))
     return 0
+
+
+def answer(query: Query, after: float, *, count: bool, use_index: bool) -> list[str]:
+    """Return the lines to print, from the index or else from the files."""
+    if use_index:
+        try:
+            search = index.count if count else index.records
+            return sorted(index.ask(search, query, after))
+        except NotAcceptedError as error:
+            print(f"# searching the files, because the index cannot be used: {error}", file=sys.stderr)
+    lines = read_records(query, LOG_DIRS, after)
+    if not count:
+        return lines
+    numbers = Counter(" ".join(line.split(" ", 3)[1:3]) for line in lines)
+    return [f"{source} {number}\n" for source, number in sorted(numbers.items())]
 
 
 def is_receiving() -> bool:
@@ -96,51 +126,6 @@ def format_timestamp(unix_time: float) -> str:
 def service_name(unit: str) -> str:
     """Convert a unit name to the service name that appears in the names of the stored files."""
     return unit.removesuffix(".service").split("@")[0]
-
-
-@dataclass(frozen=True)
-class Query:
-    """Selects the records to print.
-
-    Attributes:
-        since: The earliest timestamp, or "" for no limit.
-        until: The latest timestamp, or "" for no limit.
-        nodes: The nodes to show. If empty, all nodes are shown.
-        services: The services to show. If empty, all services are shown.
-        security: Whether to show only the security logs.
-    """
-
-    since: str = ""
-    until: str = ""
-    nodes: Collection[str] = ()
-    services: Collection[str] = ()
-    security: bool = False
-
-    def files(self, log_dirs: Mapping[str, Path]) -> Iterator[Path]:
-        """Yield the files that might have matching records: current files (`*.log`) and rotated files."""
-        for path in log_dirs["security"].glob("*.log*"):
-            if is_selected(self.nodes, stream_name(path)):
-                yield path
-        for path in () if self.security else log_dirs["logs"].glob("*/*.log*"):
-            if is_selected(self.nodes, path.parent.name) and is_selected(self.services, stream_name(path)):
-                yield path
-
-    def matches(self, line: str) -> bool:
-        """Return whether a record matches the query."""
-        fields = line.split(" ", 3)
-        if len(fields) < 4 or (self.until and fields[0] > self.until):
-            return False
-        return fields[0] >= self.since and is_selected(self.services, fields[2])
-
-
-def stream_name(path: Path) -> str:
-    """Return the service or node that a file is named after. That name can contain `.log`, too."""
-    return path.name.rpartition(".log")[0]
-
-
-def is_selected(names: Collection[str], name: str) -> bool:
-    """Return whether `name` is in `names`. An empty collection selects every name."""
-    return not names or name in names
 
 
 def read_records(query: Query, log_dirs: Mapping[str, Path], after: float = 0.0) -> list[str]:

@@ -4,11 +4,11 @@ look HOME VERSION              report whether Spark must be installed, and wheth
 install HOME VERSION ARCHIVE   unpack the archive into HOME, and delete it
 """
 
-import shutil
 from pathlib import Path
 from typing import Any
 
-from cluster_node.base.commands import run, systemctl
+from cluster_node.base.archives import unpack
+from cluster_node.base.commands import systemctl
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.steps import run_step
 
@@ -24,25 +24,16 @@ def look(home: str, version: str) -> dict[str, Any]:
 
 def install(home: str, version: str, archive: str) -> None:
     """Create HOME completely or not at all. Raises RefusedError if the archive has another content."""
-    target = Path(home)
-    work = target.with_name("unpacking")
-    shutil.rmtree(work, ignore_errors=True)  # of an interrupted run
-    work.mkdir()
-    try:
-        run("tar", "--extract", "--no-same-owner", "--strip-components=1", f"--file={archive}", f"-C{work}")
+
+    def prepare(work: Path) -> Path:
         root = as_distribution(work)
         if not any(root.glob(f"jars/spark-core_*-{version}.jar")):
             raise RefusedError(
                 f"the archive does not have Spark {version}; check `spark.version` and `spark.source`"
             )
-        run("chmod", "-R", "u=rwX,go=rX", str(root))
-        run("sync", "--file-system", str(root))
-        remove_old_versions(target.parent)
-        root.rename(target)
-        target.touch()
-    finally:
-        shutil.rmtree(work, ignore_errors=True)
-        Path(archive).unlink()
+        return root
+
+    unpack(archive, Path(home), prepare)
 
 
 def as_distribution(folder: Path) -> Path:
@@ -54,12 +45,6 @@ def as_distribution(folder: Path) -> Path:
         (folder / name).rename(root / "python" / name)
     (root / "RELEASE").touch()  # tells the scripts that this is no checkout of the sources
     return root
-
-
-def remove_old_versions(parent: Path) -> None:
-    """Delete all versions but the last, which servers and jobs may still use."""
-    for folder in sorted(parent.glob("[0-9]*"), key=lambda path: path.stat().st_mtime)[:-1]:
-        shutil.rmtree(folder)
 
 
 def main() -> None:

@@ -64,6 +64,7 @@ e2e/kubernetes: &kubernetes [kubernetes, cluster_cli/*/kubernetes*, cluster_cli/
 e2e/kubernetes_machines: *kubernetes
 e2e/kubernetes_recovery: *kubernetes
 e2e/kubernetes_speed: *kubernetes
+e2e/log_search: [opensearch, cluster_node/logs/*, cluster_cli/operations/logs/*]
 e2e/logins: [ssh_trust, access, login_files]
 e2e/lvs: [lvs, lvs_server, cluster_cli/services/load_balancer/lvs/*]
 e2e/machine_drills: *drills

@@ -35,7 +35,7 @@ NEEDS_FENCING = ("corosync", "drbd", "fencing", "pacemaker", "quorum_device")
 # Molecule's nodes cannot create cgroups, so the conformance suite applies these roles.
 NEEDS_CONTAINERS = ("kubernetes", "slurm", "slurm_compute", "slurm_controller")
 NEEDS_DEBIAN_13 = ("ceph", "spark")  # molecule's nodes have Debian 12; the conformance suite applies the role
-NEEDS_DEBIAN_13 += ("zabbix_agent", "zabbix_hosts", "zabbix_server")
+NEEDS_DEBIAN_13 += ("opensearch", "zabbix_agent", "zabbix_hosts", "zabbix_server")
 NEEDS_MAVEN = ("hadoop",)  # its software is no package; the conformance suite applies the role
 NEEDS_ANOTHER_SYSTEM = ("selinux",)  # no Debian node has these roles; tests/e2e/test_host_systems.py applies them
 

@@ -35,6 +35,7 @@ def no_match(query: Query, known: Collection[str]) -> Iterator[str]:
     yield (
         f"no {'security' if query.security else 'log'} records match"
         + (f" service {' or '.join(query.services)}" if query.services else "")
+        + "".join(f' "{text}"' for text in (*query.words, *query.fields))
         + (f" on {', '.join(query.nodes)}" if query.nodes else "")
         + f" since {query.since}"
         + (f" until {query.until}" if query.until else "")

@@ -16,6 +16,7 @@ USAGE_EXIT_CODE = 2  # the log reader exits with this code if an option is inval
 NOT_INSTALLED_MESSAGE = (
     "can't open file"  # if the log reader is missing, Python prints this text and also exits with code 2
 )
+OUTDATED_MESSAGE = "unrecognized arguments"
 Reporter = Callable[[str], None]
 
 
@@ -29,15 +30,22 @@ def read(hosts: Sequence[Host], query: Query, report: Reporter) -> list[Record] 
 
     Raises ClusterError if a time in the query is invalid.
     """
+    lines = ask(hosts, query, report)
+    return None if lines is None else list(deduplicate(filter(None, map(parse_receiver_line, lines))))
+
+
+def ask(hosts: Sequence[Host], query: Query, report: Reporter) -> list[str] | None:
+    """Return the lines that the first working receiver prints, or None. Raises ClusterError, like `read`."""
     for host in hosts:
         result = ssh.run(host, query.receiver_command(), timeout=TIMEOUT_SECONDS)
         if result.rc == 0:
-            return list(deduplicate(filter(None, map(parse_receiver_line, result.out.split("\n")))))
+            for note in (line for line in result.err.split("\n") if line.startswith("# ")):
+                report(note)
+            return result.out.split("\n")
         reason = result.err.strip().split("\n")[-1]
         if result.rc == USAGE_EXIT_CODE and NOT_INSTALLED_MESSAGE not in reason:
-            raise ClusterError(
-                "the logs cannot be read", where=host.name, why=reason, hint=TIME_FORMAT_HINT, code=Exit.USAGE
-            )
+            hint = "update the node with `cluster up`" if OUTDATED_MESSAGE in reason else TIME_FORMAT_HINT
+            raise ClusterError("the logs cannot be read", where=host.name, why=reason, hint=hint, code=Exit.USAGE)
         report(f"# {host.name} is not available: {reason}")
     return None
 

@@ -117,8 +117,9 @@ def _check_maven() -> Check:
 
 def _check_fetcher() -> Check:
     if host.program_path("micromamba"):
-        return Check("micromamba", "ok", "fetches the programs of Kubernetes from conda-forge")
-    return Check("micromamba", "warn", "missing; needed only for a lab with Kubernetes", "install micromamba")
+        return Check("micromamba", "ok", "fetches Kubernetes and OpenSearch from conda-forge")
+    detail = "missing; needed only for a lab with Kubernetes or OpenSearch"
+    return Check("micromamba", "warn", detail, "install micromamba")
 
 
 def _check_builder() -> Check:

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from cluster_cli.contract.connection import Access, ssh_settings
+from cluster_cli.contract.log_search import search_nodes
 from cluster_cli.contract.repositories import grafana_repository, repository_vars
 from cluster_cli.contract.service import Role
 from cluster_cli.contract.units import units
@@ -21,6 +22,7 @@ from cluster_cli.topology.platforms import platform_of
 LINEAR_RETRANSMISSION = {"net.ipv4.tcp_thin_linear_timeouts": 1}
 # sbd adds a bit to the value of the role `hardening` when it starts, so that would never stay in effect.
 SBD_KEYS = {"kernel.sysrq": 184}
+MEMORY_MAPS = {"vm.max_map_count": 1048576}  # OpenSearch demands a quarter of it
 
 
 def base_vars(topology: Topology, access: Access, name: str, roles: Sequence[Role]) -> dict[str, Any]:
@@ -82,7 +84,9 @@ def sysctl(topology: Topology, name: str) -> dict[str, int | str]:
     )
     pacemaker = topology.pacemaker
     sbd = SBD_KEYS if pacemaker and pacemaker.fencing.sbd and name in pacemaker.nodes else {}
-    return {**nonlocal_bind, **(LINEAR_RETRANSMISSION if in_galera else {}), **sbd, **topology.system.sysctl}
+    maps = MEMORY_MAPS if name in search_nodes(topology) and not topology.shares_kernel(name) else {}
+    galera = LINEAR_RETRANSMISSION if in_galera else {}
+    return {**nonlocal_bind, **galera, **sbd, **maps, **topology.system.sysctl}
 
 
 def allowed_units(topology: Topology, node: str, roles: Sequence[Role]) -> list[str]:

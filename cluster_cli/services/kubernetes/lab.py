@@ -1,15 +1,6 @@
 """The software that a lab builds for itself: conda-forge's packages, and the names of the images."""
 
-from typing import NamedTuple
-
-
-class Pin(NamedTuple):
-    """One build of a package of conda-forge."""
-
-    name: str
-    version: str
-    build: str
-    sha256: str
+from cluster_cli.contract.software import Pin
 
 
 def pins(version: str, build: str, *checksums: str) -> tuple[Pin, ...]:

@@ -21,7 +21,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
         " closed. The other nodes queue their logs until their queues are full",
         urgent,
     )
-    if not topology.logs.ship:
+    if not topology.logs.is_shipped:
         return
     yield Alert(
         "LogsNotShipped",

@@ -24,7 +24,7 @@ SHIPPER_DIRECTORY = "/etc/cluster/logs/shipping"  # the directory with the shipp
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
-    """Yield the role `logs`, which every node gets. Receivers also forward the logs if `logs.ship` is set."""
+    """Yield the role `logs`, which every node gets. Receivers also forward the logs, if there is an endpoint."""
     if variables := logs_vars(cluster, node):
         enabled_by_unit = {SENDER: True, RECEIVER: variables["logs_receives"], SHIPPER: variables["logs_ship"]}
         units = tuple(unit for unit, enabled in enabled_by_unit.items() if enabled)

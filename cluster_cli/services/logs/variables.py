@@ -1,16 +1,19 @@
 """Build the variables of the role `logs`, which describe the senders, receivers and endpoints."""
 
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.connection import Access
+from cluster_cli.contract.log_search import RECEIVER_SECRET, RECEIVER_USER, SEARCH_PORT, keep_days, search_nodes
 from cluster_cli.contract.service import Cluster
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.fields import DAY, mebibytes
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.logs import LOGS_PORT, Endpoint
 from cluster_cli.topology.model import Topology
+from cluster_node.base.log_index import ENDPOINT, INDEX_FORMAT
 
 CERTIFICATE = "logs"
 DEFAULT_INDEX = "cluster-%Y.%m.%d"
@@ -25,6 +28,7 @@ def logs_vars(cluster: Cluster, name: str) -> dict[str, Any]:
         return {}
     address_of = address_texts(topology, "cluster")
     is_receiver = name in topology.logs.nodes
+    external = (endpoint_for_role(cluster.access, *entry) for entry in topology.logs.ship.items())
     return {
         "logs_receivers": [{"name": node, "address": address_of[node]} for node in topology.logs.nodes],
         "logs_files": [
@@ -42,9 +46,7 @@ def logs_vars(cluster: Cluster, name: str) -> dict[str, Any]:
         "logs_keep_days": -(-topology.logs.keep // DAY),
         "logs_keep_security_days": -(-topology.logs.keep_security // DAY),
         "logs_keep_megabytes": mebibytes(topology.logs.keep_size) if topology.logs.keep_size else 0,
-        "logs_ship": [
-            endpoint_for_role(cluster.access, *entry) for entry in topology.logs.ship.items() if is_receiver
-        ],
+        "logs_ship": [*external, *index_endpoints(topology)] if is_receiver else [],
         "logs_cluster": topology.name,
     }
 
@@ -65,8 +67,23 @@ def endpoint_for_role(access: Access, name: str, endpoint: Endpoint) -> dict[str
     }
 
 
+def index_endpoints(topology: Topology) -> Iterator[dict[str, Any]]:
+    """Yield the cluster's own index as an endpoint, if there is one."""
+    if hosts := [address_texts(topology, "cluster")[node] for node in search_nodes(topology)]:
+        yield {
+            "name": ENDPOINT,
+            "kind": "elasticsearch",
+            "url": f"https://{hosts[0]}:{SEARCH_PORT}",
+            "index": INDEX_FORMAT,
+            "authorization": "basic",
+            "user": RECEIVER_USER,
+            "secret": RECEIVER_SECRET,
+            "own_index": {"hosts": hosts, "ca": CA_FILE, "keep_days": keep_days(topology)},
+        }
+
+
 def metrics_files(topology: Topology, node: str) -> list[str]:
     """Return the paths of a receiver's metrics files. Other nodes have no such files."""
     if topology.logs is None or node not in topology.logs.nodes:
         return []
-    return [RECEIVER_METRICS, *([SHIPPER_METRICS] if topology.logs.ship else [])]
+    return [RECEIVER_METRICS, *([SHIPPER_METRICS] if topology.logs.is_shipped else [])]

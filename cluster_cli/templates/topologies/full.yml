@@ -646,6 +646,16 @@ logs:
   #   search: {elasticsearch: "https://search.example.com:9200", user: cluster, password: search_password}
   #   cloud: {elasticsearch: "https://cloud.example.com", index: logs-%Y.%m, api_key: cloud_key} # the encoded API key
   #   loki: {loki: "https://loki.example.com:3100", tenant: ops, token: loki_token, ca: loki-ca.pem}
+  # search: # an index in OpenSearch; needs Debian 13; `cluster init --template log-search` has a lab
+  #   nodes: [db1] # one, or at least three
+  #   replicas: 0 # default: 1 with several nodes
+  #   keep: 14d # older logs are searched in the receivers' files
+  #   memory: 1g
+  #   version: 3.5.0
+  #   source: downloads/opensearch-3.5.0-linux-x64.tar.gz # or a URL; a lab needs none
+  #   checksum: 9f86d0819f86d0819f86d0819f86d0819f86d0819f86d0819f86d0819f86d081
+  #   dashboards: {repository: opensearch} # a name in `system.repositories`
+  #   settings: {search.max_buckets: 20000}
 
 # playbooks: # your own playbooks, which run between the stages of `cluster up`
 #   app:

@@ -2,16 +2,21 @@
 
 import base64
 import http.client
+import json
 import socket
 import ssl
 import urllib.parse
 from collections.abc import Mapping
+from contextlib import suppress
+from http import HTTPStatus
+from typing import Any
 
 from cluster_node.logs.shipper.protocol import Settings
 
 TIMEOUT = 30  # time limit for a response
 MAX_RESPONSE_BYTES = 16 * 2**20  # at most this much of a response is read
 MAX_SHOWN_CHARACTERS = 200  # an error message shows at most this much of a response
+JSON = "application/json"
 PORTS = {"https": 443, "http": 80}
 STATUS_EXPLANATIONS = {
     401: "the password, key or token is wrong",
@@ -69,34 +74,55 @@ class Endpoint:
 
     Args:
         settings: The endpoint's `url`, `ca` (its CA certificate file), `authorization` (the scheme) and `user`.
+            `hosts` can list servers that take turns after failures, in place of the URL's.
         secret: The password, key or token.
         headers: The additional HTTP headers that the endpoint's protocol needs.
     """
 
     def __init__(self, settings: Settings, secret: str, headers: Mapping[str, str]) -> None:
         url = urllib.parse.urlsplit(settings["url"])
-        self.host, self.port = url.hostname or "", url.port or PORTS[url.scheme]
+        self.hosts = list(settings.get("hosts") or [url.hostname or ""])
+        self.port = url.port or PORTS[url.scheme]
         self.path = url.path.rstrip("/")
         self.headers = {**authorization(settings["authorization"], settings["user"], secret), **headers}
         self.context = tls_context(settings["ca"]) if url.scheme == "https" else None
         self.connection: http.client.HTTPConnection | None = None
 
-    def post(self, path: str, body: bytes, content_type: str) -> tuple[int, str]:
+    @property
+    def host(self) -> str:
+        """The server that gets the next request."""
+        return str(self.hosts[0])
+
+    def use_next_host(self) -> None:
+        """Send further requests to another server, if there is one."""
+        if len(self.hosts) > 1:
+            self.close()
+            self.hosts.append(self.hosts.pop(0))
+
+    def call(self, method: str, path: str, body: object = None) -> Any:
+        """Send JSON, and return the JSON of the response. Raise NotAcceptedError unless the request succeeds."""
+        status, text = self.post(path, b"" if body is None else json.dumps(body).encode(), JSON, method)
+        if status == HTTPStatus.OK:
+            with suppress(ValueError):
+                return json.loads(text)
+        raise NotAcceptedError(error_text(status, text))
+
+    def post(self, path: str, body: bytes, content_type: str, method: str = "POST") -> tuple[int, str]:
         """Send a request, and return the response's status and text. Raise NotAcceptedError if sending fails."""
         reused = self.connection is not None
         try:
-            return self.request(path, body, content_type)
+            return self.request(path, body, content_type, method)
         except (OSError, http.client.HTTPException) as error:
             self.close()
             if not reused or not isinstance(error, ConnectionError | http.client.BadStatusLine):
                 raise NotAcceptedError(explain_exception(error)) from error
-        return self.post(path, body, content_type)  # retry: the endpoint had closed the idle connection
+        return self.post(path, body, content_type, method)  # retry: the endpoint had closed the idle connection
 
-    def request(self, path: str, body: bytes, content_type: str) -> tuple[int, str]:
+    def request(self, path: str, body: bytes, content_type: str, method: str) -> tuple[int, str]:
         """Send a request once, and return the response's status and text."""
         if self.connection is None:
             self.connection = self.new_connection()
-        self.connection.request("POST", self.path + path, body, {**self.headers, "Content-Type": content_type})
+        self.connection.request(method, self.path + path, body, {**self.headers, "Content-Type": content_type})
         response = self.connection.getresponse()
         text = response.read(MAX_RESPONSE_BYTES)
         if not response.isclosed():

@@ -17,6 +17,7 @@ from typing import Any
 from cluster_node.base.files import read_json, write_atomically
 from cluster_node.logs.shipper import elasticsearch, loki
 from cluster_node.logs.shipper.endpoint import Endpoint
+from cluster_node.logs.shipper.filling import IndexShipper
 from cluster_node.logs.shipper.progress import Progress
 from cluster_node.logs.shipper.protocol import Protocol
 from cluster_node.logs.shipper.shipping import Shipper
@@ -66,7 +67,8 @@ def create_shippers(settings: Mapping[str, Any], secrets: Mapping[str, str]) -> 
         endpoint = Endpoint(endpoint_settings, secrets.get(row["name"], ""), protocol.headers(endpoint_settings))
         progress = Progress(os.path.join(settings["state"], f"{row['name']}.json"))
         stored = StoredLogs(settings["logs"], settings["security"])
-        yield Shipper(endpoint_settings, endpoint, protocol, stored, progress, log)
+        kind = IndexShipper if row.get("keep_days") else Shipper
+        yield kind(endpoint_settings, endpoint, protocol, stored, progress, log)
 
 
 def log(text: str) -> None:

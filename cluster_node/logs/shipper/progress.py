@@ -25,6 +25,7 @@ class Progress:
         lost_bytes: The size of the lines that were removed before they were sent.
         error: Why the endpoint currently accepts nothing, or "" if it is healthy.
         since: When that error began.
+        generation: For the log index, the generation to which the positions belong.
         stored: Whether the file at `path` already existed when this program started.
     """
 
@@ -34,6 +35,7 @@ class Progress:
         self.until = time.time()
         self.error, self.since = "", 0.0
         self.sent = self.refused = self.lost_bytes = 0
+        self.generation = ""
         self.stored = os.path.exists(path)
         # If the stored state is unreadable, all logs are sent again.
         with suppress(FileNotFoundError, ValueError, TypeError, KeyError):
@@ -44,6 +46,7 @@ class Progress:
         state = read_json(self.path)
         self.positions = {name: Position(*position) for name, position in state["places"].items()}
         self.until = float(state["until"])
+        self.generation = state.get("generation", "")
         for name in COUNTERS:
             setattr(self, name, int(state[name]))
 
@@ -55,7 +58,8 @@ class Progress:
         positions = {
             name: [position.first, position.offset, position.size] for name, position in self.positions.items()
         }
-        write_atomically(self.path, json.dumps({"places": positions, "until": self.until, **self.counts()}), 0o600)
+        state = {"places": positions, "until": self.until, "generation": self.generation, **self.counts()}
+        write_atomically(self.path, json.dumps(state), 0o600)
 
     def counts(self) -> dict[str, int]:
         """Return the counters by name."""
@@ -63,4 +67,5 @@ class Progress:
 
     def status(self) -> dict[str, float | str]:
         """Return what `cluster status` and the metrics show."""
-        return {"until": self.until, "error": self.error, "since": self.since, **self.counts()}
+        generation = {"generation": self.generation} if self.generation else {}
+        return {"until": self.until, "error": self.error, "since": self.since, **generation, **self.counts()}

@@ -172,5 +172,6 @@ class Shipper:
         self.progress.since = self.progress.since or time.time()
         self.progress.error = reason
         self.progress.save()
+        self.endpoint.use_next_host()
         self.failures += 1
         return RETRY_DELAYS[min(self.failures, len(RETRY_DELAYS)) - 1]

@@ -108,6 +108,11 @@ argument_specs:
           secret:
             type: str
             description: Name of the secret with the password, key or token.
+          own_index:
+            type: dict
+            description: >-
+              Only for the cluster's own index, which also gets the logs that are already stored. It has C(hosts), the addresses
+              of its servers, C(ca), a file on the node, and C(keep_days).
       logs_cluster:
         type: str
         description: Name of the cluster. It is added to the records that are sent to the endpoints.

@@ -15,6 +15,7 @@ from cluster_cli.services.hadoop.service import HADOOP
 from cluster_cli.services.kubernetes.service import KUBERNETES
 from cluster_cli.services.load_balancer.lvs.alerts import lvs_alerts
 from cluster_cli.services.monitoring.alerts import rule_groups
+from cluster_cli.services.opensearch.service import OPENSEARCH
 from cluster_cli.services.pacemaker.drbd.declarations import alerts as drbd_alerts
 from cluster_cli.services.pacemaker.service import PACEMAKER
 from cluster_cli.services.san.service import SAN
@@ -607,6 +608,9 @@ CASES: tuple[Case, ...] = (
         {'cluster_spark_master_active{instance="n1"}': constant(1)},
         {},
     ),
+    Case("OpenSearchDown", *single_series("cluster_opensearch_member", 0, 1, instance="n1")),
+    Case("LogIndexIncomplete", *single_series("cluster_opensearch_complete", 0, 1)),
+    Case("LogIndexLacksCopies", *single_series("cluster_opensearch_missing_copies", 1, 0)),
     Case("SparkServerDown", *single_series("cluster_spark_server_up", 0, 1, instance="n1", server="master")),
     Case("SparkWorkerLost", *single_series("cluster_spark_worker_alive", 0, 1, node="n3")),
     Case("SparkApplicationsWaiting", *single_series("cluster_spark_applications_waiting", 1, 0)),
@@ -838,6 +842,8 @@ def all_groups() -> list[dict[str, Any]]:
     site_rules += [alert.as_rule() for alert in SPARK.alerts(spark, failover.monitoring)]
     zabbix = parse(FAILOVER.with_name("zabbix.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in ZABBIX.alerts(zabbix, failover.monitoring)]
+    search = parse(FAILOVER.with_name("log-search.yml").read_text(encoding="utf-8"))
+    site_rules += [alert.as_rule() for alert in OPENSEARCH.alerts(search, failover.monitoring)]
     san = parse(FAILOVER.with_name("san.yml").read_text(encoding="utf-8"))
     site_rules += [alert.as_rule() for alert in SAN.alerts(san, failover.monitoring)]
     replicated = parse(FAILOVER.with_name("drbd.yml").read_text(encoding="utf-8"))

@@ -1,9 +1,10 @@
 """`cluster logs` says so if nothing matches, and suggests the service that was probably meant."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
+from click.testing import CliRunner, Result
 
 from cluster_cli.commands.main import Session, cluster
 from cluster_cli.operations.logs import journals
@@ -40,3 +41,39 @@ def test_missing_records_are_explained_on_stderr(
     assert (result.exit_code, len(result.stdout.splitlines())) == (0, len(records))
     for line, message in zip(result.stderr.splitlines(), messages, strict=True):
         assert message in line
+
+
+def run_logs(folder: Path, monkeypatch: pytest.MonkeyPatch, args: str) -> Result:
+    monkeypatch.setenv("XDG_STATE_HOME", str(folder / "state"))
+    monkeypatch.setattr(journals, "read", lambda *_: [RECORD, replace(RECORD, message="Hello, you", pid="2")])
+    (folder / "topology.yml").write_text(TOPOLOGY)
+    return CliRunner().invoke(cluster, ["logs", str(folder), *args.split()], obj=Session())
+
+
+@pytest.mark.parametrize(
+    ("args", "number"), [("", 2), ("-w HELLO", 2), ("-w hello -w you", 1), ("--field pid=1", 1), ("-w hell", 0)]
+)
+def test_journals_are_searched_and_counted(
+    args: str, number: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assert len(run_logs(tmp_path, monkeypatch, args).stdout.splitlines()) == number
+    counts = run_logs(tmp_path, monkeypatch, f"{args} --count").stdout.split()
+    assert counts == ([str(number), "web1", "sshd"] if number else [])
+
+
+@pytest.mark.parametrize(
+    ("args", "message"),
+    [
+        ("-w ...", "has no word"),
+        ("--field sevrity=err", 'no field "sevrity"'),
+        ("--field severity=error", "not a severity"),
+        ("--field pid", "has no value"),
+        ("--count -f", "cannot be combined"),
+        ("--refill --since -1d", "always sends all logs"),
+        ("--refill", "has no log index"),
+    ],
+)
+def test_impossible_searches_are_refused(
+    args: str, message: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assert message in str(run_logs(tmp_path, monkeypatch, args).exception)

@@ -215,6 +215,7 @@ def test_the_picture_of_the_lab_is_up_to_date(tmp_path: Path) -> None:
         ("hpc", "slurm"),
         ("jobs", "spark"),
         ("lake", "hadoop"),
+        ("shop", "log-search"),
         ("store", "san"),
         ("watch", "zabbix"),
     ],

@@ -18,6 +18,7 @@ def test_the_templates_are_listed() -> None:
         "hadoop",
         "kubernetes",
         "lab",
+        "log-search",
         "lvs",
         "opentofu",
         "pacemaker",

@@ -4,7 +4,6 @@ The programs are conda-forge's builds. etcd and the libraries in the images are 
 """
 
 import hashlib
-import json
 import platform
 import shutil
 import tempfile
@@ -15,16 +14,16 @@ from filelock import FileLock
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir
+from cluster_cli.contract.software import Pin
 from cluster_cli.platforms import PLATFORMS, install_hint
 from cluster_cli.providers.containers import command, image
+from cluster_cli.providers.containers.conda import FETCH_SECONDS, MICROMAMBA_HINT, fetch_packages
 from cluster_cli.providers.containers.engine import sudo_prefix
 from cluster_cli.providers.containers.kubernetes.archives import Image, write_archive, write_layer
 from cluster_cli.services.kubernetes import lab
 
 FORMAT = 1  # increase it if the content of the directory changes
 SUITE, LIBRARIES = "trixie", "usr/lib/x86_64-linux-gnu"
-FETCH_SECONDS = 3600
-MICROMAMBA_HINT = "install micromamba, which fetches the programs of a lab from conda-forge"
 CONTROL_PLANE = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
 BASE_FILES = (
     *(f"{LIBRARIES}/*.so*", f"{LIBRARIES}/xtables/*"),
@@ -59,18 +58,9 @@ def fill(folder: Path, build: Callable[[Path, Path], None]) -> None:
         target.rename(folder)
 
 
-def fetch_programs(pins: Sequence[lab.Pin], work: Path) -> Path:
+def fetch_programs(pins: Sequence[Pin], work: Path) -> Path:
     """Return a directory with the programs of these packages. Raises ClusterError if a checksum differs."""
-    prefix = work / "conda"
-    options = ["--yes", "--quiet", "--no-rc", "--no-deps", "--override-channels", "--channel=conda-forge"]
-    wanted = ["=".join(pin[:3]) for pin in pins]
-    command.run(["micromamba", "create", *options, f"--prefix={prefix}", *wanted], timeout=FETCH_SECONDS)
-    for pin in pins:
-        found = json.loads((prefix / "conda-meta" / f"{'-'.join(pin[:3])}.json").read_text())["sha256"]
-        if found != pin.sha256:
-            why = f"its SHA-256 is {found}, not {pin.sha256}"
-            raise ClusterError(f"the package {pin.name} has changed", why=why, hint="check your conda mirror")
-    return prefix / "bin"
+    return fetch_packages(pins, work) / "bin"
 
 
 def fetch_debian(work: Path) -> Path:

@@ -2,36 +2,26 @@
 
 from __future__ import annotations
 
-import hashlib
 import subprocess
 import sys
 import tempfile
 from importlib.util import find_spec
 from pathlib import Path
 
-from ansible_collections.cluster.core.plugins.plugin_utils.kubernetes_sources import cache, local_copy
+from ansible_collections.cluster.core.plugins.plugin_utils.archives import checked, named_archive
 from filelock import FileLock
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir, private_directory
 
-ALGORITHMS = {64: "sha256", 128: "sha512"}  # by the number of digits
 HINT = "check `spark.source` and `spark.checksum`"
 
 
 def archive(location: str, version: str, checksum: str) -> Path:
     """Return the checked archive from a URL or path, or else from pip's index. Raises ClusterError."""
-    try:
-        path = local_copy(location) if location else from_index(version, checksum)
-    except ClusterError as error:
-        raise ClusterError(error.what, why=error.why, hint=HINT if location else error.hint) from None
-    with path.open("rb") as file:
-        found = hashlib.file_digest(file, ALGORITHMS[len(checksum)]).hexdigest()
-    if found != checksum:
-        if not location or path.parent == cache():
-            path.unlink(missing_ok=True)  # so that the next run fetches it again
-        raise ClusterError(f"{location or path} has the checksum {found}, not {checksum}", hint=HINT)
-    return path
+    if location:
+        return named_archive(location, checksum, HINT)
+    return checked(from_index(version, checksum), checksum, HINT, is_fetched=True)
 
 
 def from_index(version: str, checksum: str) -> Path:

@@ -1,0 +1,1 @@
+"""OpenSearch, which has the index of the logs."""

@@ -1,0 +1,1 @@
+"""Programs for the nodes that run OpenSearch."""
