@@ -37,7 +37,7 @@ with open("/var/log/cluster/logs/app1/stored.log", "a", buffering=1) as file:
     for n in range(int(sys.argv[2])):
         at = datetime.datetime.now(datetime.UTC).isoformat(timespec="microseconds")
         file.write(f"{at} app1 stored info 0 numbers[7]: {sys.argv[1]} {n}\\n")
-        n % 100 or time.sleep(0.12)
+        n % 100 or time.sleep(0.05)
 """
 MILLION = """
 import datetime, random
@@ -82,8 +82,8 @@ def counted(lab: Stack, *args: str) -> int:
 
 
 def log(lab: Stack, script: str) -> None:
-    """Start a service on app1 whose output is logged, with a high rate limit in journald."""
-    options = f"--unit=numbers-{time.time_ns()} -p LogRateLimitBurst=1000000 -p SyslogIdentifier=numbers"
+    """Start a service on app1 whose output is logged."""
+    options = f"--unit=numbers-{time.time_ns()} --description=numbers -p SyslogIdentifier=numbers"
     program = shlex.quote(f"import time; {script}; time.sleep(5)")  # journald looks up the unit of a live process
     lab.on("app1", f"systemd-run {options} python3 -uc {program}")
 
@@ -95,10 +95,8 @@ def new_word() -> str:
 def test_each_record_is_found_once_although_a_node_is_killed(lab: Stack) -> None:
     lab.settle(SECONDS)
     word, victim = new_word(), lab.status()["opensearch"]["manager"]
-    if MEMBERS == 1:
-        log(lab, f"[(print('{word}', n), n % 100 or time.sleep(0.04)) for n in range({COUNT})]")
-    else:  # saves the minutes that a sender needs
-        lab.on("logs1", f"systemd-run python3 -c {shlex.quote(STORED)} {word} {COUNT}")
+    # The records begin in the receiver's files. A sender would need many minutes; the drill covers that part.
+    lab.on("logs1", f"systemd-run --description=numbers python3 -c {shlex.quote(STORED)} {word} {COUNT}")
     wait_for("the first records", lambda: counted(lab, "-w", word) > COUNT // 20, SECONDS, every=0.5)
     lab.lab.kill(victim)
     stored = int(lab.on("logs1", f"cat /var/log/cluster/logs/app1/*.log | grep -c {word}"))
@@ -147,9 +145,9 @@ def test_index_and_files_give_the_same_answers(lab: Stack) -> None:
         assert (index.out, len(index.out.splitlines())) == (files.out, expected), options
 
 
-def curl(lab: Stack, root: Path, path: str, *options: str) -> int:
+def curl(lab: Stack, root: Path, path: str, *options: str, port: int = 9200) -> int:
     """Return the status with which the proxy answers an operator's machine."""
-    url = f"https://{lab.workspace.host('search1').address}:9200{path}"
+    url = f"https://{lab.workspace.host('search1').address}:{port}{path}"
     args = ["curl", "-s", "--noproxy", "*", "-o/dev/null", "-w%{http_code}", "--cacert", str(root), *options, url]
     return int(subprocess.run(args, capture_output=True, text=True, check=False).stdout)
 
@@ -196,6 +194,19 @@ def test_a_replaced_node_gets_all_records(lab: Stack) -> None:
 def test_the_drill_loses_no_record(lab: Stack) -> None:
     lab.settle(SECONDS)
     assert_drills_passed(drill(lab, "logs/index/node-killed"))
+
+
+@pytest.mark.skipif(MEMBERS > 1, reason="only one node has the repository")
+def test_a_stand_in_for_dashboards_is_installed_and_needs_the_login(lab: Stack, tmp_path: Path) -> None:
+    script = (Path(__file__).parent / "support/dashboards_stand_in.sh").read_text()
+    (lab.folder / "makers.asc").write_text(lab.on("search1", script, SECONDS))
+    text = topology_text().replace("    keep: 14d\n", "    keep: 14d\n    dashboards: {repository: makers}\n")
+    repository = "{uri: 'file:/srv/packages', suite: ./, signed_by: makers.asc, nodes: [search1]}"
+    (lab.folder / "topology.yml").write_text(f"{text}system: {{repositories: {{makers: {repository}}}}}\n")
+    run(lab, "up", "--yes")
+    (root := tmp_path / "root.pem").write_text(run(lab, "certs", "authority").out)
+    admin = f"-uadmin:{run(lab, 'secrets', 'show', 'log_search_password').out.strip()}"
+    assert [curl(lab, root, "/api/status", *login, port=5601) for login in ([], [admin])] == [401, 200]
 
 
 def test_a_word_search_in_a_million_records(lab: Stack) -> None:
