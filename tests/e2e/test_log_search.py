@@ -51,6 +51,12 @@ with open("/var/log/cluster/logs/app1/million.log", "w") as file:
 """
 
 
+def new_file(lab: Stack, service: str) -> None:
+    """Create a file for records of app1 as the receiver would, unless it exists."""
+    path = f"/var/log/cluster/logs/app1/{service}.log"
+    lab.on("logs1", f"test -e {path} || install -m 0640 -o cluster-log-receiver -g adm /dev/null {path}")
+
+
 def topology_text() -> str:
     text = re.sub("subnet: .*", "subnet: 10.89.206.0/24", templates.render_template("log-search", "lgs"))
     if MEMBERS > 1:
@@ -95,6 +101,7 @@ def new_word() -> str:
 def test_each_record_is_found_once_although_a_node_is_killed(lab: Stack) -> None:
     lab.settle(SECONDS)
     word, victim = new_word(), lab.status()["opensearch"]["manager"]
+    new_file(lab, "stored")
     # The records begin in the receiver's files. A sender would need many minutes; the drill covers that part.
     lab.on("logs1", f"systemd-run --description=numbers python3 -c {shlex.quote(STORED)} {word} {COUNT}")
     wait_for("the first records", lambda: counted(lab, "-w", word) > COUNT // 20, SECONDS, every=0.5)
@@ -215,6 +222,7 @@ def test_a_word_search_in_a_million_records(lab: Stack) -> None:
         assert lab.on("logs1", f"{READER_COMMAND} --since=-1d --word=needle {option} 2>&1").count("\n") == 100
         return time.monotonic() - started
 
+    new_file(lab, "million")
     lab.on("logs1", f"python3 -c {shlex.quote(MILLION)}", SECONDS)
     shipped = "cat /run/cluster-log-shipper/status.json"
     now = time.time()

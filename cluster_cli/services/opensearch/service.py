@@ -1,6 +1,7 @@
 """Declare OpenSearch, the proxy that checks its clients, and OpenSearch Dashboards."""
 
 from collections.abc import Iterator
+from ipaddress import IPv4Address
 
 from cluster_cli.base.keys import password
 from cluster_cli.contract.alerts import NON_URGENT_FACTOR, Alert, urgent_seconds
@@ -29,6 +30,7 @@ from cluster_cli.topology.sources import node_sources, operator_sources
 from cluster_node.opensearch.api import PORT
 
 METRIC, DASHBOARDS = "cluster_opensearch", f"{NAME}-dashboards"
+DASHBOARDS_PORT, LOCAL_DASHBOARDS_PORT, LOOPBACK = 5601, 5602, IPv4Address("127.0.0.1")
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -53,13 +55,15 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     clients = (*node_sources(topology, topology.logs.nodes), *operators)
     peers = () if is_alone else node_sources(topology, search.nodes)
     for node in search.nodes:
-        address = None if is_alone else cluster_addresses(topology).get(node)
-        yield Listener(SECTION, node, SEARCH_PORT, "OpenSearch's proxy", "nginx", clients)
-        yield Listener(SECTION, node, PORT, "OpenSearch", "java", ())
-        yield Listener(SECTION, node, MEMBER_PORT, "OpenSearch's members", "java", peers, address)
+        own = LOOPBACK if is_alone else cluster_addresses(topology).get(node)
+        yield Listener(SECTION, node, PORT, "OpenSearch", "java", (), LOOPBACK)
+        yield Listener(SECTION, node, MEMBER_PORT, "OpenSearch's members", "java", peers, own)
+        for address in variables.proxy_addresses(topology, node):
+            yield Listener(SECTION, node, SEARCH_PORT, "OpenSearch's proxy", "nginx", clients, address)
+            if search.dashboards:
+                yield Listener(SECTION, node, DASHBOARDS_PORT, "the proxy of Dashboards", "nginx", operators, address)
         if search.dashboards:
-            yield Listener(SECTION, node, variables.DASHBOARDS_PORT, "the proxy of Dashboards", "nginx", operators)
-            yield Listener(SECTION, node, variables.LOCAL_DASHBOARDS_PORT, "OpenSearch Dashboards", "", ())
+            yield Listener(SECTION, node, LOCAL_DASHBOARDS_PORT, "OpenSearch Dashboards", "", (), LOOPBACK)
 
 
 def kernels(topology: Topology) -> Iterator[KernelNeed]:
@@ -172,7 +176,7 @@ OPENSEARCH = Service(
     status=(STATUS,),
     picture=picture,
     needs=("certificates",),
-    accounts=lambda topology: [SystemAccount(SERVER, "logs")] if log_search(topology) else [],
+    accounts=lambda topology: [SystemAccount(name, "logs") for name in (SERVER, PROXY) if log_search(topology)],
     data_folders={DATA: "the index of the logs"},
     stop_if_removed=(UPKEEP, PROXY, SERVER),
 )

@@ -1,5 +1,6 @@
 """Build the variables of the role `opensearch`."""
 
+from ipaddress import IPv4Address
 from pathlib import Path
 from typing import Any
 
@@ -17,7 +18,7 @@ from cluster_node.opensearch.api import PORT
 NAME, SECTION = "opensearch", ("logs", "search")
 SERVER, PROXY, UPKEEP = "cluster-opensearch", "cluster-opensearch-proxy", "cluster-opensearch-upkeep"
 PROGRAM, DATA = "python3 -IB /usr/local/lib/cluster/opensearch", "/var/lib/cluster-opensearch"
-MEMBER_PORT, DASHBOARDS_PORT, LOCAL_DASHBOARDS_PORT = 9300, 5601, 5602
+MEMBER_PORT = 9300
 UPKEEP_SECONDS = 600  # without monitoring
 LAB_PINS = {
     "3.5.0": Pin(NAME, "3.5.0", "hd8ed1ab_0", "e53a821b1dde61e93effdc9db32baa3e9d567d8523c31ef9ec74740aef85f740")
@@ -52,10 +53,10 @@ def server_settings(topology: Topology, search: LogSearch, node: str) -> dict[st
     }
 
 
-def proxy_addresses(topology: Topology, node: str) -> list[str]:
+def proxy_addresses(topology: Topology, node: str) -> list[IPv4Address]:
     """Return the addresses at which receivers and operators reach a node."""
     found = (traffic_addresses(topology, network).get(node) for network in ("cluster", "management"))
-    return list(dict.fromkeys(str(address) for address in found if address))
+    return list(dict.fromkeys(address for address in found if address))
 
 
 def role_vars(cluster: Cluster, search: LogSearch, node: str) -> dict[str, Any]:
@@ -71,7 +72,7 @@ def role_vars(cluster: Cluster, search: LogSearch, node: str) -> dict[str, Any]:
         "opensearch_members": len(search.nodes),
         "opensearch_replicas": search.replica_count,
         "opensearch_keep_days": keep_days(topology),
-        "opensearch_addresses": proxy_addresses(topology, node),
+        "opensearch_addresses": list(map(str, proxy_addresses(topology, node))),
         "opensearch_certificate": folder(NAME),
         "opensearch_authority": CA_FILE,
         "opensearch_dashboards": bool(search.dashboards),

@@ -1,11 +1,12 @@
 ---
-- name: Create the account of OpenSearch
+- name: Create the accounts of OpenSearch and its proxy
   ansible.builtin.user:
-    name: cluster-opensearch
+    name: "{{ item }}"
     system: true
-    home: /var/lib/cluster-opensearch
+    home: /nonexistent
     create_home: false
     shell: /usr/sbin/nologin
+  loop: [cluster-opensearch, cluster-opensearch-proxy]
 
 - name: Write the configuration, the units and the program
   cluster.core.managed_files:

@@ -36,6 +36,6 @@ dpkg-deb --build . /srv/packages
 cd /srv/packages
 apt-ftparchive packages . > Packages
 apt-ftparchive release . > /tmp/Release
-gpg --batch --quiet --passphrase '' --quick-gen-key e2e@example.com ed25519 sign never
+gpg -K e2e@example.com || gpg --batch --quiet --passphrase '' --quick-gen-key e2e@example.com ed25519 sign never
 gpg --batch --yes --clearsign -o InRelease /tmp/Release
 gpg --armor --export >&3

@@ -14,7 +14,7 @@ LOGS_DIR, SECURITY_DIR = "/var/log/cluster/logs", "/var/log/cluster/security"
 SENDER_CONFIG, RECEIVER_CONFIG = "/etc/cluster/logs/sender.conf", "/etc/cluster/logs/receiver.conf"
 SHIPPING = "/etc/cluster/logs/shipping"
 # Waits until every endpoint has received all logs that were written before the wait began. Prints the errors of
-# the endpoints that are still behind.
+# the endpoints that are still behind. The cluster's own index may be behind, because its first fill can take hours.
 WAIT_FOR_SHIPPING = """
 import json, time
 began = time.time()
@@ -25,6 +25,7 @@ while True:
     if not late or time.time() > began + 40:
         break
     time.sleep(0.5)
+late = [name for name in late if results[name]["error"] or "generation" not in results[name]]
 print(json.dumps({name: row["error"] or "it is too slow" for name, row in results.items() if name in late}))
 """
 TIMEOUT = 45  # long, because after the first `cluster up` the nodes also send their older logs, back to boot

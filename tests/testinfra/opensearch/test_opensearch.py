@@ -6,7 +6,7 @@ import sandbox
 import units
 
 UNITS = ("cluster-opensearch", "cluster-opensearch-proxy")
-ASK = """sudo python3 -c 'import http.client, ssl, sys
+REQUEST = """sudo python3 -c 'import http.client, ssl, sys
 context = ssl.create_default_context(cafile=sys.argv[2])
 link = http.client.HTTPSConnection(sys.argv[1], 9200, timeout=30, context=context)
 link.request("GET", "/")
@@ -32,7 +32,7 @@ def test_the_node_is_a_member_and_no_index_is_lost(observed):
 
 def test_the_proxy_has_a_valid_certificate_and_demands_a_login(node, host):
     for address in node.vars["opensearch_addresses"]:
-        assert host.check_output(ASK, address, node.vars["opensearch_authority"]) == "401"
+        assert host.check_output(REQUEST, address, node.vars["opensearch_authority"]) == "401"
 
 
 def test_servers_are_sandboxed(observed):
