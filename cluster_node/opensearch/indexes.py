@@ -17,6 +17,8 @@ Settings = Mapping[str, Any]
 FORMAT = 1  # increase it if the template changes
 DAY = 86400
 KEYWORDS = ("cluster", "stream", "node", "service", "severity", "uid", "speaker", "pid")
+# After a crash, OpenSearch indexes this much again before it answers. Its default of 512 MB takes minutes.
+QUICK_RECOVERY = {"translog.flush_threshold_size": "16mb"}
 ANALYSIS = {
     "tokenizer": {"words": {"type": "pattern", "pattern": SEPARATOR}},
     "filter": {"short": {"type": "truncate", "length": 255}},  # a record with an immense word would be refused
@@ -45,7 +47,7 @@ def write_template(settings: Settings, generation: str) -> None:
     replicas = {"number_of_replicas": settings["replicas"]}
     request("PUT", f"/{INDEXES}/_settings", replicas)
     template = {
-        "settings": {"number_of_shards": 1, **replicas, "analysis": ANALYSIS},
+        "settings": {"number_of_shards": 1, **replicas, **QUICK_RECOVERY, "analysis": ANALYSIS},
         "mappings": {"dynamic": False, "properties": FIELDS},
     }
     notes = {**wanted_notes(settings), "generation": generation}

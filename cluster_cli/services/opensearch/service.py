@@ -61,7 +61,9 @@ def listeners(topology: Topology) -> Iterator[Listener]:
         for address in variables.proxy_addresses(topology, node):
             yield Listener(SECTION, node, SEARCH_PORT, "OpenSearch's proxy", "nginx", clients, address)
             if search.dashboards:
-                yield Listener(SECTION, node, DASHBOARDS_PORT, "the proxy of Dashboards", "nginx", operators, address)
+                yield Listener(
+                    SECTION, node, DASHBOARDS_PORT, "the proxy of Dashboards", "nginx", operators, address
+                )
         if search.dashboards:
             yield Listener(SECTION, node, LOCAL_DASHBOARDS_PORT, "OpenSearch Dashboards", "", (), LOOPBACK)
 
