@@ -29,7 +29,8 @@ pytestmark = only_in_drills
 
 COUNT, SECONDS = 100_000, 900
 FALLBACK = "searching the files"
-# With CLUSTER_SEARCH_NODES=3, the members get their own kernels, and everything is several times slower.
+# With CLUSTER_SEARCH_NODES=3, the members get their own kernels, which needs KVM: Java has crashed in
+# user-mode-linux. That form of the tests has never run.
 MEMBERS = int(os.environ.get("CLUSTER_SEARCH_NODES", "1"))
 STORED = """
 import datetime, sys, time

@@ -1,6 +1,6 @@
 # One node of OpenSearch, which two receivers fill.
 # Services: opensearch
-# Software: conda-forge's OpenSearch, on one node
+# Software: conda-forge's OpenSearch; only one node was tested, and Dashboards only as a stand-in
 # Needs: micromamba
 name: c-opensearch
 provider: podman

@@ -14,7 +14,7 @@ LOGS_DIR, SECURITY_DIR = "/var/log/cluster/logs", "/var/log/cluster/security"
 SENDER_CONFIG, RECEIVER_CONFIG = "/etc/cluster/logs/sender.conf", "/etc/cluster/logs/receiver.conf"
 SHIPPING = "/etc/cluster/logs/shipping"
 # Waits until every endpoint has received all logs that were written before the wait began. Prints the errors of
-# the endpoints that are still behind. The cluster's own index may be behind, because its first fill can take hours.
+# the endpoints that are still behind. The cluster's own index may be, because its first fill can take hours.
 WAIT_FOR_SHIPPING = """
 import json, time
 began = time.time()
