@@ -25,8 +25,13 @@ def check_nodes(topology: Topology, search: LogSearch) -> Iterator[Problem]:
     unfit = (node for node in nodes if not platform_of(topology, node).supports(NAME))
     for path in dict.fromkeys(release_field(topology, node) for node in unfit):
         yield Problem(path, f"OpenSearch needs Debian 13, which `{path[0]}` does not ask for", "set it to trixie")
-    for section, groups in (("web", topology.web), ("load_balancers", topology.load_balancers)):
-        for node in (node for node in nodes if any(node in group.nodes for group in groups.values())):
+    users_of_nginx = {
+        "web": [node for web in topology.web.values() for node in web.nodes],
+        "load_balancers": [node for balancer in topology.load_balancers.values() for node in balancer.nodes],
+        "zabbix.server": topology.zabbix.server_nodes if topology.zabbix else (),
+    }
+    for section, users in users_of_nginx.items():
+        for node in (node for node in nodes if node in users):
             message = f"{node} is also in `{section}`, but OpenSearch's proxy turns off the node's own nginx"
             yield Problem((*SECTION, "nodes"), message, "use another node")
 
