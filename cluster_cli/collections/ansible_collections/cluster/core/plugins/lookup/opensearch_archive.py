@@ -9,7 +9,6 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.cluster.core.plugins.plugin_utils.archives import named_archive
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.providers.loading import lab_opensearch
 
 DOCUMENTATION = r"""
 name: opensearch_archive
@@ -37,6 +36,8 @@ class LookupModule(LookupBase):  # type: ignore[misc]
     """See the documentation above."""
 
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[str]:
+        from cluster_cli.providers.loading import lab_opensearch  # slow, and needed only for an installation
+
         self.set_options(var_options=variables, direct=kwargs)
         source, version, checksum = map(str, terms)
         try:
