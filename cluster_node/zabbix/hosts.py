@@ -86,7 +86,7 @@ class Registry:
             else:
                 yield from ((f"{name}: {text}", apply) for text, apply in self.updates(self.hosts[name], wanted))
         for name, host in self.hosts.items():
-            if name not in self.wanted and not record_of(host).get("removed"):
+            if name not in self.wanted and host["status"] == ENABLED and not record_of(host).get("removed"):
                 yield f"disable the host {name}, which keeps its history", partial(self.disable, host)
 
     def create_group(self, name: str) -> None:

@@ -258,4 +258,4 @@ def test_agents_alone_join_the_users_zabbix_and_leave_their_objects_alone(zabbix
     api.token.update(tokenid=token["tokenid"], status=1)
     assert "refused host.get" in zabbix.run("alerts", code=4).err
     api.token.update(tokenid=token["tokenid"], status=0)
-    assert "Disabled 5 hosts" in zabbix.run("down", "--yes").err
+    assert "Disabled 4 hosts" in zabbix.run("down", "--yes").err  # the user has disabled the fifth
