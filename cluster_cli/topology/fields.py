@@ -135,7 +135,7 @@ def mebibytes(size: str) -> int:
 def duration_text(value: int) -> str:
     """Return a number of milliseconds as text, such as "500ms" or "90s"."""
     seconds = timedelta(milliseconds=value).total_seconds()
-    return f"{seconds:g}s" if seconds >= 1 else f"{value}ms"
+    return f"{seconds:.12g}s" if seconds >= 1 else f"{value}ms"
 
 
 def require_text(value: object) -> object:
