@@ -72,6 +72,9 @@
 - name: Prepare the real servers of LVS
   ansible.builtin.import_playbook: lvs_server.yml
 
+- name: Report the load to load balancers
+  ansible.builtin.import_playbook: load_agent.yml
+
 - name: Set up web servers
   ansible.builtin.import_playbook: web.yml
 

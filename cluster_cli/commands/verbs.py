@@ -10,6 +10,7 @@ GROUPS = {
         "verify",
         "drill",
         "bench",
+        "tune",
         "upgrade",
         "lab",
         "down",

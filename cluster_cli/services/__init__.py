@@ -18,6 +18,7 @@ from cluster_cli.services.hadoop.service import HADOOP
 from cluster_cli.services.hardening.service import HARDENING
 from cluster_cli.services.keepalived import KEEPALIVED
 from cluster_cli.services.kubernetes.service import KUBERNETES
+from cluster_cli.services.load_agent import LOAD_AGENT
 from cluster_cli.services.load_balancer.service import LOAD_BALANCER
 from cluster_cli.services.logs.service import LOGS
 from cluster_cli.services.lvs_server import LVS_SERVER
@@ -63,6 +64,7 @@ SERVICES: tuple[Service, ...] = (
     APPLICATIONS,
     PACEMAKER,
     LVS_SERVER,
+    LOAD_AGENT,
     WEB,
     LOAD_BALANCER,
     KEEPALIVED,

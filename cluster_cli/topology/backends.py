@@ -9,6 +9,15 @@ from cluster_cli.topology.fields import HOUR, ConfigLines, FilePath, Millisecond
 from cluster_cli.topology.servers import Check, Server, ServerTls
 
 Scheduler = Literal["rr", "wrr", "lc", "wlc", "sed", "nq", "sh", "mh", "dh", "lblc", "lblcr", "fo", "ovf"]
+LOAD_AGENT_PORT = 9210
+
+
+class FollowLoad(Model):
+    """Weights that follow the servers' load."""
+
+    min_percent: Annotated[int, Field(ge=1, le=99, strict=True)] = Field(
+        default=5, description="Percentage of its weight that a server keeps, however busy it is."
+    )
 
 
 class Backend(Model):
@@ -55,6 +64,11 @@ class Backend(Model):
         default=None,
         description="The kernel's scheduler, as ipvsadm(8) names it. Set this field instead of `balance`. `mh` "
         "chooses by the client's address and port. Only with engine `lvs`.",
+    )
+    follow_load: FollowLoad | None = Field(
+        default=None,
+        description="Lowers a server's weight while work waits for its processors, memory or disks. `{}` selects "
+        "the defaults. Only with engine `haproxy` or `lvs`.",
     )
     check: Check = Field(default_factory=Check, description="Health check.")
     one_at_a_time: bool = Field(

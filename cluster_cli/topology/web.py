@@ -2,10 +2,21 @@
 
 from typing import Annotated, Literal
 
-from pydantic import BeforeValidator, Field
+from pydantic import BeforeValidator, Field, PlainSerializer
 
 from cluster_cli.topology.base import Model, NodeList
-from cluster_cli.topology.fields import ApplicationUrl, ConfigLines, Folder, Port, TextFormat, UrlPath, UserName
+from cluster_cli.topology.fields import (
+    HOUR,
+    ApplicationUrl,
+    ConfigLines,
+    DurationRange,
+    Folder,
+    Port,
+    TextFormat,
+    UrlPath,
+    UserName,
+    duration_text,
+)
 
 SEGMENT = r"[A-Za-z0-9_-][A-Za-z0-9_.-]*"
 NodeFolder = Annotated[
@@ -54,6 +65,16 @@ class Php(Model):
     )
 
 
+class Scale(Model):
+    """The bounds within which `cluster tune --apply` adds and removes web servers."""
+
+    min: Annotated[int, Field(ge=1, le=1000, strict=True)] = Field(description="Fewest servers.")
+    max: Annotated[int, Field(ge=1, le=1000, strict=True)] = Field(description="Most servers.")
+    ahead: Annotated[int, DurationRange("4h", "14d"), PlainSerializer(duration_text)] = Field(
+        default=8 * HOUR, description="How long before a forecast peak a server is added."
+    )
+
+
 class Web(Model):
     """A web server that runs on one or more nodes."""
 
@@ -78,6 +99,11 @@ class Web(Model):
         default=None,
         description="URL of an application to which the web server forwards requests, instead of serving `site`. "
         "For example, `http://127.0.0.1:3000`, or `grpc://127.0.0.1:50051` for gRPC without TLS.",
+    )
+    scale: Scale | None = Field(
+        default=None,
+        description="Lets `cluster tune --apply` add servers, and delete those that it added. Only with a "
+        "provider that creates machines.",
     )
     config: ConfigLines | None = Field(
         default=None,

@@ -89,8 +89,13 @@ def differences(table: Table, services: Sequence[Row]) -> Iterator[str]:
                 yield f"{key} has the unknown server {address}"
             elif found.forwarding != service["forwarding"]:
                 yield f"{key} reaches {address} with `forwarding: {found.forwarding}`"
-            elif found.weight != wanted[address]["weight"] and not wanted[address]["backup"]:
+            elif found.weight not in allowed_weights(wanted[address]) and not wanted[address]["backup"]:
                 yield f"{key} gives {address} the weight {found.weight}"
+
+
+def allowed_weights(server: Row) -> range:
+    """Return the weights that a server may have. One that follows its load can have less than its full weight."""
+    return range(min(1, server["weight"]) if "agent" in server else server["weight"], server["weight"] + 1)
 
 
 def passes_check(server: Row, check: Row) -> bool:

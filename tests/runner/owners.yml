@@ -65,6 +65,7 @@ e2e/kubernetes_machines: *kubernetes
 e2e/kubernetes_recovery: *kubernetes
 e2e/kubernetes_speed: *kubernetes
 e2e/log_search: [opensearch, cluster_node/logs/*, cluster_cli/operations/logs/*]
+e2e/load_weights: [load_agent, roles/lvs/templates/weight.sh.j2]
 e2e/logins: [ssh_trust, access, login_files]
 e2e/lvs: [lvs, lvs_server, cluster_cli/services/load_balancer/lvs/*]
 e2e/machine_drills: *drills
@@ -105,4 +106,6 @@ e2e/stopped_lab: [cluster_cli/providers/*]
 e2e/zabbix: [zabbix, zabbix_agent, zabbix_server, zabbix_hosts, cluster_cli/operations/zabbix.py]
 e2e/tls: [certificates, cluster_cli/security/certificates/*, cluster_cli/operations/acme_certificates.py]
 e2e/traffic: [load_balancer, haproxy, nginx]
+e2e/tune:
+  [cluster_cli/operations/tune/*, cluster_cli/commands/*tune.py, cluster_node/sent/access_times.py, cluster_node/sent/database_load.py]
 e2e/wheel: [./pyproject.toml, cluster_cli/base/paths.py]

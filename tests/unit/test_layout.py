@@ -30,6 +30,7 @@ TESTED_IN_SCENARIO = {  # roles that are tested in another role's Molecule scena
     "standby": "backup",  # it uses the same nodes
 }
 NEEDS_OWN_KERNEL = ("lvs", "lvs_server", "mounts", "san", "san_target")  # drills in tests/e2e apply them
+NEEDS_LOAD = ("load_agent",)  # tests/e2e/test_load_weights.py and the conformance suite apply it
 # These roles need a lab that can fence, so the conformance suite and the drills test them.
 NEEDS_FENCING = ("corosync", "drbd", "fencing", "pacemaker", "quorum_device")
 # Molecule's nodes cannot create cgroups, so the conformance suite applies these roles.
@@ -46,6 +47,7 @@ def test_every_role_has_the_required_files(role: str, part: str) -> None:
     without_scenario = (
         *NEEDS_ANOTHER_SYSTEM,
         *NEEDS_OWN_KERNEL,
+        *NEEDS_LOAD,
         *NEEDS_FENCING,
         *NEEDS_CONTAINERS,
         *NEEDS_DEBIAN_13,

@@ -7,7 +7,7 @@ from typing import Any
 from cluster_cli.base.addresses import is_address
 from cluster_cli.contract.connection import Access
 from cluster_cli.topology.addresses import address_texts
-from cluster_cli.topology.backends import Backend
+from cluster_cli.topology.backends import LOAD_AGENT_PORT, Backend
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.health_page import health_path, managed_health_path
@@ -16,6 +16,7 @@ from cluster_cli.topology.names import host_entries
 from cluster_cli.topology.servers import Check, Server, ServerTls
 
 FAST_CHECK_DIVISOR = 5  # a server that just failed is checked five times as often
+MAX_SCALED_WEIGHT = 250  # keepalived gets a weight as an exit code
 
 
 @cached_per_topology
@@ -106,10 +107,17 @@ def servers_vars(topology: Topology, backend: Backend) -> list[dict[str, Any]]:
             **address_vars(server, addresses, names),
             "port": server.port or backend.port,
             **weight_vars(topology, backend, name, server),
+            **agent_vars(backend),
             **({"options": server.options} if server.options else {}),
         }
         for name, server in backend.all_servers.items()
     ]
+
+
+def agent_vars(backend: Backend) -> dict[str, Any]:
+    """Return how to ask a server for its load, if the backend's weights follow the load."""
+    follow = backend.follow_load
+    return {"agent": {"port": LOAD_AGENT_PORT, "min_percent": follow.min_percent}} if follow else {}
 
 
 def address_vars(server: Server, addresses: Mapping[str, str], names: frozenset[str]) -> dict[str, Any]:
@@ -130,10 +138,16 @@ def weight_vars(topology: Topology, backend: Backend, name: str, server: Server)
     service behind the backend, such as a database, might choose the drained server to accept the connections.
     """
     is_last_resort = backend.one_at_a_time and is_drained(topology, server)
-    return {
-        "weight": configured_weight(topology, server) if is_last_resort else weight(topology, server),
-        "backup": is_last_resort or name in backend.backup,
-    }
+    value = configured_weight(topology, server) if is_last_resort else weight(topology, server)
+    return {"weight": value * weight_scale(topology, backend), "backup": is_last_resort or name in backend.backup}
+
+
+def weight_scale(topology: Topology, backend: Backend) -> int:
+    """Return the factor of a backend's weights. Weights are integers, so only large ones can follow the load."""
+    if not backend.follow_load:
+        return 1
+    weights = (configured_weight(topology, server) for server in backend.all_servers.values())
+    return max(1, MAX_SCALED_WEIGHT // max((1, *weights)))
 
 
 def is_drained(topology: Topology, server: Server) -> bool:

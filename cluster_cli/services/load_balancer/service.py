@@ -11,7 +11,7 @@ from cluster_cli.contract.declarations import (
     Target,
 )
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.services.load_balancer import backend_rules, route_rules, rules, tls_rules
+from cluster_cli.services.load_balancer import backend_rules, load_rules, route_rules, rules, tls_rules
 from cluster_cli.services.load_balancer.alerts import alerts
 from cluster_cli.services.load_balancer.certificates import certificates
 from cluster_cli.services.load_balancer.drills import drills
@@ -84,6 +84,7 @@ LOAD_BALANCER = Service(
     rules=(
         *rules.RULES,
         *backend_rules.RULES,
+        load_rules.weights_can_follow_load,
         *route_rules.RULES,
         *tls_rules.RULES,
         *field_rules.RULES,

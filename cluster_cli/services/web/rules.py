@@ -50,4 +50,23 @@ def php_fallback_may_run(topology: Topology) -> Iterator[Problem]:
             yield Problem(("web", name, "php", "scripts"), message, "add it, or set `fallback`")
 
 
-RULES = (one_web_engine_per_node, site_and_upstream_are_exclusive, files_have_one_source, php_fallback_may_run)
+def servers_can_be_scaled(topology: Topology) -> Iterator[Problem]:
+    """Report bounds for the number of servers that `cluster tune` could not use."""
+    for name, web in topology.web.items():
+        path = ("web", name, "scale")
+        if web.scale and web.scale.min > web.scale.max:
+            yield Problem(path, f"`min` is {web.scale.min}, but `max` is only {web.scale.max}", "swap them")
+        if web.scale and not topology.traits.creates_nodes:
+            message = f"the provider {topology.provider} cannot create machines"
+            yield Problem(path, message, "remove it; `cluster tune` still tells you when to add a server")
+        if web.scale and not topology.monitoring:
+            yield Problem(path, "the load is unknown without the section `monitoring`", "add it")
+
+
+RULES = (
+    one_web_engine_per_node,
+    site_and_upstream_are_exclusive,
+    files_have_one_source,
+    php_fallback_may_run,
+    servers_can_be_scaled,
+)

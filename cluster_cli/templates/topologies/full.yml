@@ -179,6 +179,7 @@ load_balancers:
         port: 80
         mode: http
         balance: roundrobin # or `leastconn` (the least busy server), or `source` (by the client's address)
+        # follow_load: {min_percent: 5} # a busy server gets fewer requests
         check:
           type: http # or `tcp` (only connect), or `none` (servers always count as healthy)
           port: 80 # default: the port of the backend
@@ -238,6 +239,7 @@ web:
     # site: site # directory with your files, relative to this file; default: a page that names the node
     # upstream: http://127.0.0.1:3000 # instead of a site: an application that you install on the same nodes
     # root: /var/www/shop # instead of a site: a directory that is already on the nodes
+    # scale: {min: 2, max: 6, ahead: 8h} # bounds within which `cluster tune --apply` adds and removes servers
     # php: # runs the .php files of `site` or `root`
     #   extensions: [mysql, redis]
     #   user: www-data

@@ -245,6 +245,9 @@ argument_specs:
               backup:
                 type: bool
                 description: Whether the server gets traffic only while all others are down.
+              agent:
+                type: dict
+                description: The `port` of the agent that reports the server's load, and the lowest percentage, `min_percent`.
               options:
                 type: str
                 description: Additional parameters for the server's line in haproxy.cfg.

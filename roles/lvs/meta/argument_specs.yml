@@ -33,7 +33,8 @@ argument_specs:
             required: true
             description: >-
               The real servers, each with `name`, `address`, `port`, `weight`, `backup`, and optionally `options`, which is a line
-              for its real_server block. At most one is a backup server.
+              for its real_server block. At most one is a backup server. With `agent`, which has `port` and `min_percent`, the
+              weight follows the server's load.
       lvs_tcp_timeout: {type: int, description: Seconds after which the kernel forgets an idle TCP connection.}
       lvs_drain_seconds: {type: int, description: Seconds that a reload waits for the connections of a server that leaves.}
       lvs_metrics_seconds: {type: int, description: Seconds between two updates of the metrics. 0 for no metrics.}

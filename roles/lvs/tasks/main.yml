@@ -6,6 +6,12 @@
 - name: Repair
   ansible.builtin.import_tasks: repair.yml
 
+# keepalived refuses a configuration whose script is missing.
+- name: Write the script that asks servers for their load
+  cluster.core.managed_files:
+    files: [{path: "{{ __lvs_weight_script }}", content: "{{ lookup('cluster.core.template', 'weight.sh.j2') }}", mode: "0755"}]
+  when: __lvs_follows_load
+
 - name: Write the configuration, the program and the units
   cluster.core.managed_files:
     files: >-

@@ -7,6 +7,8 @@ __lvs_check: /usr/sbin/keepalived --check --config-test --use-file
 __lvs_unit: /etc/systemd/system/cluster-lvs.service
 __lvs_clean_drop_in: "{{ __lvs_unit }}.d/70-clean.conf"
 __lvs_socket: /etc/systemd/system/cluster-lvs-connections.socket
+__lvs_weight_script: /usr/local/lib/cluster/lvs-weight
+__lvs_follows_load: "{{ lvs_services | map(attribute='servers') | flatten | selectattr('agent', 'defined') | list | length > 0 }}"
 __lvs_reporter: cluster-lvs-metrics
 __lvs_reporter_units: >-
   {{ ('ExecStart=' ~ __lvs_run ~ ' metrics /run/' ~ __lvs_reporter ~ '/lvs.prom\n' ~ __lvs_helper_sandbox)

@@ -1,5 +1,5 @@
 # Two nodes with haproxy, a virtual IP and nginx, and with the services that every node has.
-# Services: base ssh_trust firewall hardening access ntp certificates audit web load_balancer keepalived
+# Services: base ssh_trust firewall hardening access ntp certificates audit load_agent web load_balancer keepalived
 name: c-web
 provider: podman
 network: {subnet: 10.89.222.0/24}
@@ -22,7 +22,7 @@ load_balancers:
       shop: {bind: 80, backend: shop}
       secure: {bind: 443, backend: shop, tls: {}}
     backends:
-      shop: {nodes: [n1, n2], port: 8080}
+      shop: {nodes: [n1, n2], port: 8080, follow_load: {}}
 
 web:
   shop: {nodes: [n1, n2], port: 8080}

@@ -45,7 +45,7 @@ ON_EVERY_NODE = {
     "access",
     "certificates",
 }
-IN_BACKENDS = {"lvs_server"}  # the load balancers draw these nodes
+IN_BACKENDS = {"lvs_server", "load_agent"}  # the load balancers draw these nodes
 
 
 @cache

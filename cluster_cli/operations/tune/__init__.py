@@ -1,0 +1,1 @@
+"""Propose changes of the topology from measurements, and try them: `cluster tune`."""

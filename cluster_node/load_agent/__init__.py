@@ -1,0 +1,1 @@
+"""The agent that tells load balancers how busy a server is."""
