@@ -8,6 +8,7 @@ import os
 import shlex
 import sys
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 import click
 
@@ -16,8 +17,12 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.commands.closed_pipe import ignore_closed_stdout
 from cluster_cli.commands.colour import paint
 from cluster_cli.commands.corrected_line import corrected_line
+from cluster_cli.commands.on_runner import ARGUMENTS_KEY, with_runners
 from cluster_cli.commands.suggestions import add_cluster_option
 from cluster_cli.commands.verbs import GROUPS, VERBS
+
+if TYPE_CHECKING:
+    from cluster_cli.base.caller import Caller
 
 COMMAND_KEY = f"{__name__}.command"  # in `context.meta`: the command line as the user gave it
 
@@ -28,12 +33,14 @@ class Session:
 
     Attributes:
         cluster: The cluster as the user named it; empty if it is the default cluster.
+        remote: On a runner, the caller that stands for the control machine's terminal.
     """
 
     json: bool = False
     debug: bool = False
     plain: bool = False
     cluster: str = ""
+    remote: "Caller | None" = None
 
 
 class Commands(click.Group):
@@ -47,7 +54,7 @@ class Commands(click.Group):
             return None
         module = importlib.import_module(f"cluster_cli.commands.{cmd_name}")
         command: click.Command = module.command
-        return command
+        return with_runners(cmd_name, command)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         width = max(map(len, VERBS))  # use the same width in all groups, so that the descriptions line up
@@ -60,6 +67,7 @@ class Commands(click.Group):
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         ctx.meta[COMMAND_KEY] = shlex.join(["cluster", *args])
+        ctx.meta[ARGUMENTS_KEY] = list(args)
         return super().parse_args(ctx, args)
 
     def invoke(self, ctx: click.Context) -> object:
@@ -108,12 +116,13 @@ def cluster(context: click.Context, debug: bool) -> None:
     context.obj.debug = debug
     terminal = Terminal(context.obj)
     context.call_on_close(terminal.close_display)  # for a run that could not report its end
-    context.with_resource(called_by(Caller(terminal, terminal.ask, context.meta[COMMAND_KEY])))
+    caller = context.obj.remote or Caller(terminal, terminal.ask, context.meta[COMMAND_KEY])
+    context.with_resource(called_by(caller))
 
 
-def main(arguments: list[str] | None = None) -> None:
+def main(arguments: list[str] | None = None, remote: "Caller | None" = None) -> None:
     """Run the command line, and exit with one of the codes in docs/reference/exit-codes.md."""
-    session, args = Session(), sys.argv[1:] if arguments is None else arguments
+    session, args = Session(remote=remote), sys.argv[1:] if arguments is None else arguments
     os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "__all__")  # stops pydantic's slow search for plugins
     gc.set_threshold(100_000)  # collect garbage rarely, because most objects come from imports and stay in use
     if isinstance(sys.stdout, io.TextIOWrapper) and sys.stdout.errors == "strict":

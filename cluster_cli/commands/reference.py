@@ -45,7 +45,8 @@ EXAMPLES = {
     "provider": "provider: existing",
     "network": "network: {subnet: 10.0.0.0/24}",
     "networks": "networks: {management: {subnet: 10.0.1.0/24}, storage: {subnet: 10.0.3.0/24}}",
-    "ssh": "ssh: {user: admin, jump: ops@bastion.example.com}",
+    "ssh": "ssh: {user: admin, key: ~/.ssh/shop, jump: ops@bastion.example.com}",
+    "runners": "runners: {run1: {address: 10.0.0.5}, run2: {address: run2.example.com}}",
     "lab": "lab: {image: registry.example.com/debian:12}",
     "libvirt": "libvirt: {uri: qemu+ssh://root@kvm1.example.com/system, bridge: br0}",
     "vsphere": """\

@@ -16,7 +16,7 @@ GROUPS = {
         "down",
     ),
     "Look at a cluster": ("status", "logs", "report", "history", "alerts", "forecast", "graph", "list"),
-    "Work on nodes": ("node", "disk", "ssh", "exec", "trust"),
+    "Work on nodes": ("node", "disk", "ssh", "exec", "trust", "runners"),
     "Databases": ("db", "switchover", "failover", "rejoin", "recover", "site"),
     "Backups": ("backup", "backups", "restore"),
     "Passwords, certificates and operators": ("secrets", "settings", "certs", "kubeconfig", "access"),

@@ -7,6 +7,7 @@ from cluster_cli.contract.service import Rule
 from cluster_cli.contract.snapshots import Snapshots, with_snapshots
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.playbooks import check_playbook_stages
+from cluster_cli.render.runners import check_runners
 from cluster_cli.render.systems import check_roles_run_on_systems
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.cache import cached_per_topology
@@ -91,6 +92,7 @@ def declared_violations(topology: Topology) -> Iterator[Problem]:
     yield from dict.fromkeys(frontend_problems(topology, declared_frontends(topology)))
     yield from check_file_set_names(topology)
     yield from check_playbook_stages(topology)
+    yield from check_runners(topology)
     full_topology = complete_topology(topology)
     for rule in RULES:
         yield from (problem for problem in rule(full_topology) if not is_inherited(topology, problem.path))

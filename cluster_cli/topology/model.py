@@ -52,6 +52,7 @@ from cluster_cli.topology.own_files import OwnFiles
 from cluster_cli.topology.pacemaker import Pacemaker
 from cluster_cli.topology.playbooks import Playbook
 from cluster_cli.topology.repositories import Repository
+from cluster_cli.topology.runners import Runner
 from cluster_cli.topology.san import San
 from cluster_cli.topology.security import Access, Audit, Certificates, Firewall, Hardening
 from cluster_cli.topology.shares import Share
@@ -267,6 +268,11 @@ class Topology(Model):
         "networks, all traffic uses the main network, which the section `network` defines.",
     )
     ssh: Ssh = Field(default_factory=Ssh, description="SSH access to the nodes.")
+    runners: dict[Name, Runner] = Field(
+        default={},
+        description="Machines near the nodes that carry out the commands, by name. The first one that answers "
+        "is used. Without runners, the control machine connects to the nodes itself.",
+    )
     lab: Lab = Field(default_factory=Lab, description="Settings of lab nodes.")
     libvirt: Libvirt | None = Field(default=None, description="Settings of the provider `libvirt`.")
     vsphere: Vsphere | None = Field(default=None, description="Settings of the provider `vsphere`.")

@@ -90,6 +90,7 @@ e2e/provider_vsphere: [cluster_cli/providers/virtual/*, cluster_cli/providers/vs
 e2e/random_drills: *drills
 e2e/release_upgrade: [upgrade, cluster_cli/operations/upgrade/*]
 e2e/repositories: [cluster_cli/*/repositor*.py, roles/base/*/repositor*]
+e2e/runners: [cluster_cli/*/runners*, cluster_cli/commands/on_runner.py, cluster_cli/commands/runner_job.py]
 e2e/san: [san, san_target, mounts, cluster_cli/*/pacemaker/fenc*]
 e2e/second_release: *takeover
 e2e/server_systems: [cluster_cli/platforms/*, tests/server_files.py]

@@ -4,6 +4,7 @@ import re
 from dataclasses import replace
 
 from cluster_cli.contract.declarations import SecretDeclaration
+from cluster_cli.security.secrets.runner_secrets import RUNNER_SECRETS
 from cluster_cli.security.secrets.secret import Secret
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services import SERVICES
@@ -19,7 +20,10 @@ PLACEHOLDER_PATTERNS = {
     "<key>": "[a-z0-9_]+",
     "<account>": "[A-Za-z0-9_.-]+",
 }
-DECLARATIONS: tuple[SecretDeclaration, ...] = tuple(secret for service in SERVICES for secret in service.secrets)
+DECLARATIONS: tuple[SecretDeclaration, ...] = (
+    *(secret for service in SERVICES for secret in service.secrets),
+    *RUNNER_SECRETS,
+)
 DECLARATIONS_BY_NAME = {secret.name: secret for secret in DECLARATIONS}
 
 

@@ -28,6 +28,9 @@ network:
 #   jump_key: ~/.ssh/bastion.pem # private key file for the jump hosts; default: the keys that ssh uses for them
 #   sudo: true # false when the user is root
 
+# runners: # only for existing machines: they carry out the commands near the nodes, and need ssh.key
+#   run1: {address: 10.0.0.5, port: 27199}
+
 lab: # only for podman and docker
   release: trixie # Debian 13; default: bookworm, which is Debian 12
   # image: registry.example.com/debian:13 # a base image to use instead of `release`; default: built from packages
