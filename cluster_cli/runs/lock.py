@@ -17,11 +17,12 @@ from cluster_cli.runs.leftovers import kill_leftovers
 
 
 @contextmanager
-def held(path: Path, verb: str) -> Iterator[None]:
+def held(path: Path, verb: str, *, runs_here: bool = True) -> Iterator[None]:
     """Hold the cluster's lock. If it is taken, raise ClusterError (exit 75) with the lock's owner and age.
 
     The lock uses flock(2). The kernel releases the lock when the holder exits, so there are no stale locks. If an
-    earlier run was killed, its remaining processes on this machine are stopped before the block starts.
+    earlier run was killed, its remaining processes on this machine are stopped before the block starts. That is
+    left out for a run on a runner: if the runner is a container here, its job would look like such a process.
     """
     owner_file = path.with_suffix(".owner.json")
     lock = FileLock(path)
@@ -31,7 +32,8 @@ def held(path: Path, verb: str) -> Iterator[None]:
         raise lock_held_error(owner_file) from None
     try:
         owner_file.write_text(json.dumps(owner_info(verb)))
-        kill_leftovers(path.parent)
+        if runs_here:
+            kill_leftovers(path.parent)
         with interrupt_on_signals():
             yield
     finally:

@@ -26,7 +26,7 @@ def carry_out(workspace: Workspace, command: Command, write: Write) -> int:
     if command.only_looks:
         return run_job(site, command, write, None, follows_lost_job=False)
     file = workspace.paths.state / payload.JOB_FILE
-    with lock.held(workspace.paths.lock, command.verb), detach_on_hangup():
+    with lock.held(workspace.paths.lock, command.verb, runs_here=False), detach_on_hangup():
         is_lost = False
         if (record := Record.load(file)) and record.runner in site.runners:
             is_same = (record.arguments, record.version) == (command.arguments, payload.version(workspace))
