@@ -105,8 +105,8 @@
 - name: Set up monitoring
   ansible.builtin.import_playbook: monitoring.yml
 
-- name: Set up Grafana
-  ansible.builtin.import_playbook: grafana.yml
-
 - name: Set up Zabbix
   ansible.builtin.import_playbook: zabbix.yml
+
+- name: Set up Grafana
+  ansible.builtin.import_playbook: grafana.yml

@@ -75,6 +75,6 @@ SERVICES: tuple[Service, ...] = (
     OPENSEARCH,
     LOGS,
     MONITORING,
-    GRAFANA,
     ZABBIX,
+    GRAFANA,
 )
