@@ -12,6 +12,7 @@ GROUPS = {
         "bench",
         "tune",
         "upgrade",
+        "bundle",
         "lab",
         "down",
     ),

@@ -134,7 +134,11 @@ def run_up(workspace: Workspace, request: Request, consent: Consent) -> tuple[Ru
     verify = request.verify and not only_creates_nodes(request.only)
     has_extra_copies = bool(extra_copy_nodes(workspace.topology)) and not request.only
     stage_names = planned_stage_names(
-        stages, lab=workspace.topology.traits.creates_nodes, verifying=verify, has_copies=has_extra_copies
+        stages,
+        lab=workspace.topology.traits.creates_nodes,
+        verifying=verify,
+        has_copies=has_extra_copies,
+        has_bundle=bool(workspace.topology.system.bundle),
     )
     stage_nodes = {stage.name: [h.name for role in stage.roles for h in inventory.group(role)] for stage in stages}
     arguments: dict[str, object] = {"nodes": request.nodes, "only": request.only, "verify": verify}

@@ -35,8 +35,8 @@ from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services.backup.own_files import all_copy_nodes, extra_copy_nodes
 from cluster_cli.services.ntp import no_upstream_warning
 
-CONTACT, VERIFY = "contact", "verify"
-TITLES = {CONTACT: "Connect to every node", VERIFY: "Verify every node"}
+CONTACT, BUNDLE, VERIFY = "contact", "bundle", "verify"
+TITLES = {CONTACT: "Connect to every node", BUNDLE: "Copy the bundle's packages", VERIFY: "Verify every node"}
 NO_CONSENT = Consent()
 
 
@@ -46,7 +46,7 @@ def only_creates_nodes(only: Sequence[str]) -> bool:
 
 
 def planned_stage_names(
-    run_stages: Sequence[Stage], *, lab: bool, verifying: bool, has_copies: bool = False
+    run_stages: Sequence[Stage], *, lab: bool, verifying: bool, has_copies: bool = False, has_bundle: bool = False
 ) -> list[str]:
     """Return the names of all stages of a run, for the display.
 
@@ -56,6 +56,7 @@ def planned_stage_names(
         *([LAB] if lab else []),
         CONTACT,
         *([EXISTING] if run_stages else []),
+        *([BUNDLE] if run_stages and has_bundle else []),
         *(stage.name for stage in run_stages),
         *([own_files.STAGE] if has_copies or "backup" in {stage.name for stage in run_stages} else []),
         *([VERIFY] if verifying else []),
@@ -99,6 +100,11 @@ def up(
         variables: Further variables of all roles, for this run.
     """
     workspace = run.workspace
+    supply = None
+    if workspace.topology.system.bundle:
+        from cluster_cli.operations.bundles.install import deliver, open_supply  # slow to import
+
+        supply = open_supply(workspace)
     make_secrets(run)
     if verifying:
         preload_test_modules()
@@ -126,6 +132,9 @@ def up(
     inspection = inspect_nodes(run, reachable, [stage.name for stage in stages])
     disks.require_named(inspection.new_disks, consent.disks)
     replace_services(run, inspection.replaced, consent)
+    if supply:
+        with run.stage(BUNDLE, TITLES[BUNDLE]):
+            deliver(run, BUNDLE, supply, reachable, full=full)
     for disk in (disk for disk in inspection.new_disks if disk.found):
         disks.erase(workspace, disk)
         run.emit(Step(EXISTING, f"erased {disk.use.device}", disk.use.node, keep=True))

@@ -1,6 +1,6 @@
 """Load a provider's code. It is imported only when it is used, because its libraries may be slow or missing."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from pkgutil import resolve_name
 
@@ -40,3 +40,26 @@ def lab_opensearch(version: str) -> Path:
     from cluster_cli.services.opensearch.variables import LAB_PINS
 
     return ensure_archive(LAB_PINS[version], "libexec/opensearch")
+
+
+def package_mirrors(release: str) -> tuple[Sequence[str], Mapping[str, str]]:
+    """Return this machine's package sources for a release of Debian, and the settings that they need."""
+    from cluster_cli.providers.containers.image import make_recipe
+
+    recipe = make_recipe(suite=release)
+    return recipe.sources, recipe.apt_options
+
+
+def lab_image_kinds(topology: Topology) -> list[str]:
+    """Return the kinds of images that the nodes of a lab need."""
+    from cluster_cli.providers.containers.workspace_lab import recipes_by_kind
+
+    return list(recipes_by_kind(topology))
+
+
+def save_lab_images(workspace: Workspace, root: Path, notify: Callable[[str], None]) -> dict[str, str]:
+    """Write the images of a lab into the directory of a bundle. Return their names by kind."""
+    from cluster_cli.providers.containers import bundled_images, workspace_lab
+
+    engine, recipes = workspace_lab.open_lab(workspace).engine, workspace_lab.recipes_by_kind(workspace.topology)
+    return {kind: bundled_images.save(engine, recipe, root, notify) for kind, recipe in recipes.items()}

@@ -232,6 +232,11 @@ class System(Model):
     repositories: dict[Name, Repository] = Field(
         default={}, description="Additional package repositories, by name."
     )
+    bundle: FilePath | None = Field(
+        default=None,
+        description="File that `cluster bundle` writes, relative to the topology file. If it is set, all "
+        "software comes from this file, and no package source is contacted.",
+    )
     sysctl: dict[SettingName, Setting] = Field(
         default={}, description="Kernel parameters (sysctl) for every node, by name."
     )

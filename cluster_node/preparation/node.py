@@ -74,6 +74,7 @@ def inspect_node(request: Mapping[str, Any]) -> dict[str, Any]:
         ],
         "missing": missing,
         "repositories": packages.added_repositories(),
+        "bundle": os.path.isdir("/var/lib/cluster-bundle"),
         "unfinished": unfinished,
         "hostname": choose_hostname(socket.gethostname(), request["hostname"], request["hosts"]),
         "hosts": merged_hosts(read_text("/etc/hosts"), request["hosts"], request["hostname"], request["domain"]),

@@ -26,6 +26,7 @@ e2e/backup_mysql: *backup
 e2e/backup_mysql_replication: *backup
 e2e/backup_replication: *backup
 e2e/backup_s3: *backup
+e2e/bundle: [cluster_cli/operations/bundles/*, cluster_cli/*/bundle*.py, roles/base/tasks/bundle.yml]
 e2e/cache_sites: [caches, redis, cluster_cli/control/sites/*]
 e2e/caches: [caches, redis, memcached]
 e2e/canary: [cluster_cli/security/*, cluster_cli/runs/runner.py, cluster_cli/runs/history/*, cluster_cli/runs/report/*]

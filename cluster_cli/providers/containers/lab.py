@@ -9,6 +9,7 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 from functools import partial
 from ipaddress import IPv4Address, IPv4Network
+from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.platforms import PLATFORMS
@@ -53,9 +54,10 @@ class Lab:
         subnets: Mapping[str, IPv4Network],
         topology_path: str,
         image: str | None = None,
+        bundle: Path | None = None,
     ) -> None:
         self.name, self.engine, self.subnets, self.topology_path = name, engine, subnets, topology_path
-        self.base_image = image
+        self.base_image, self.bundle = image, bundle
         self._images: dict[str, str] = {}  # the images known to exist, by the reference of their recipe
         self._guest_images: dict[str, str] = {}  # the same for guests
         self._is_guest: dict[str, bool] = {}  # by node, from the last listing of the containers
@@ -291,6 +293,10 @@ class Lab:
     def ensure_image(self, recipe: Recipe, suite: str, notify: Notify, *, for_guest: bool) -> None:
         """Build the recipe's image if it is missing, and with `for_guest` also the guests' image on top of it."""
         key, tell = recipe.reference, partial(notify, "")
+        if key not in self._images and self.bundle:
+            from cluster_cli.providers.containers import bundled_images
+
+            self._images[key] = bundled_images.load(self.engine, self.bundle, recipe, tell)
         if key not in self._images:
             self._images[key] = image.ensure_image(self.engine, recipe, tell)
         if for_guest and key not in self._guest_images:

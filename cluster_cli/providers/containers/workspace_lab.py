@@ -12,11 +12,12 @@ from cluster_cli.providers.containers.guests.guest import guest_of
 from cluster_cli.providers.containers.lab import Lab
 from cluster_cli.providers.containers.network import MAIN_NETWORK
 from cluster_cli.providers.containers.plan import LabNode
-from cluster_cli.providers.containers.recipe import MARIADB_SUITES
+from cluster_cli.providers.containers.recipe import MARIADB_SUITES, Recipe
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet, separate_addresses
 from cluster_cli.topology.fields import mebibytes
+from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.walks import networks
 
@@ -32,6 +33,7 @@ def open_lab(workspace: Workspace) -> Lab:
         {MAIN_NETWORK: subnet, **other_subnets},
         str(workspace.paths.topology),
         topology.lab.image,
+        resolve_path(workspace.paths.topology, topology.system.bundle) if topology.system.bundle else None,
     )
 
 
@@ -70,6 +72,14 @@ def suites_with_mariadb(topology: Topology) -> set[str]:
             mode = "standby" if node in database.standby else database.mode
             modes.setdefault(topology.release_of(node), set()).add(mode)
     return {suite for suite in MARIADB_SUITES if modes.get(suite) == {"galera"}}
+
+
+def recipes_by_kind(topology: Topology) -> dict[str, Recipe]:
+    """Return the recipes of the images of a lab's nodes."""
+    mariadb_suites = suites_with_mariadb(topology)
+    plain = (image.make_recipe(topology.lab.image, suite) for suite in {*map(topology.release_of, topology.nodes)})
+    recipes = (image.with_mariadb(recipe) if recipe.suite in mariadb_suites else recipe for recipe in plain)
+    return {recipe.kind: recipe for recipe in recipes}
 
 
 def available_engine(provider: str) -> str:

@@ -8,7 +8,14 @@ from cluster_cli.contract.declarations import SecretDeclaration, Target
 from cluster_cli.contract.mounts import roles_with_data
 from cluster_cli.contract.secret_names import MACHINE_OWNER, OPERATOR_KEY
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.services.base import kernel_rules, machine_rules, node_rules, platform_rules, repository_rules
+from cluster_cli.services.base import (
+    bundle_rules,
+    kernel_rules,
+    machine_rules,
+    node_rules,
+    platform_rules,
+    repository_rules,
+)
 from cluster_cli.services.base.variables import base_vars
 from cluster_cli.topology.load_balancers import LVS_UNIT
 from cluster_cli.topology.model import Topology
@@ -60,7 +67,11 @@ BASE = Service(
         platform_rules.check_package_names,
         *repository_rules.RULES,
     ),
-    cluster_rules=(platform_rules.check_software_is_packaged, kernel_rules.check_kernels),
+    cluster_rules=(
+        platform_rules.check_software_is_packaged,
+        kernel_rules.check_kernels,
+        bundle_rules.check_bundle,
+    ),
     secrets=(OPERATOR_KEY_SECRET, MACHINE_OWNER_SECRET),
     metrics=metrics,
 )

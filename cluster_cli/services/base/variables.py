@@ -28,6 +28,7 @@ MEMORY_MAPS = {"vm.max_map_count": 1048576}  # OpenSearch demands a quarter of i
 def base_vars(topology: Topology, access: Access, name: str, roles: Sequence[Role]) -> dict[str, Any]:
     """Return the variables of the role `base`. `roles` are the other roles of the node."""
     packages = platform_of(topology, name).package_names(*(neutral for role in roles for neutral in role.packages))
+    grafana = "" if topology.system.bundle else grafana_repository(topology, name)
     return {
         "base_hostname": short_names(topology).get(name, name),
         "base_domain": domain(topology),
@@ -44,7 +45,8 @@ def base_vars(topology: Topology, access: Access, name: str, roles: Sequence[Rol
             if (node_repositories := repositories(topology, access, name))
             else {}
         ),
-        **({"base_repositories_of_roles": [grafana]} if (grafana := grafana_repository(topology, name)) else {}),
+        **({"base_repositories_of_roles": [grafana]} if grafana else {}),
+        **({"base_bundle": True} if topology.system.bundle else {}),
     }
 
 
@@ -56,6 +58,8 @@ def admin_keys(topology: Topology, access: Access) -> list[str]:
 
 def repositories(topology: Topology, access: Access, name: str) -> list[dict[str, Any]]:
     """Return the package repositories of a node, except the repository that is reserved for Grafana."""
+    if topology.system.bundle:  # it has their packages
+        return []
     monitoring = topology.monitoring
     only_for_grafana = monitoring.grafana.repository if monitoring and monitoring.grafana else None
     return [

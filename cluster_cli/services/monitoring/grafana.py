@@ -68,7 +68,7 @@ def package_repository_vars(topology: Topology, access: Access, node: str) -> Va
     The repository is used only for the Grafana package, unless the topology lists its packages in `pin`.
     """
     name = grafana_repository(topology, node)
-    if not name:
+    if not name or topology.system.bundle:
         return {}
     variables = repository_vars(access, name, topology.system.repositories[name])
     packages = platform_of(topology, node).package_names("grafana")

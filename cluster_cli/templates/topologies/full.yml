@@ -111,6 +111,7 @@ system:
     net.core.somaxconn: 4096
   # admin_keys: # public keys that may log in as the admin user
   #   - ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEexample you@laptop
+  # bundle: software.tar # install only from this file, which `cluster bundle` writes
   # repositories: # additional package repositories; `signed_by` is a key file, relative to this file
   #   mysql:
   #     uri: https://packages.example.com/debian

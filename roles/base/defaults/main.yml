@@ -10,6 +10,8 @@ base_packages: []
 base_repositories: []
 # Names of repositories that other roles manage. This role does not remove them.
 base_repositories_of_roles: []
+# Whether packages come only from the bundle that `cluster up` has copied to the node.
+base_bundle: false
 # Kernel settings, for example {net.ipv4.ip_nonlocal_bind: 1}.
 base_sysctl: {}
 base_timezone: Etc/UTC

@@ -70,6 +70,9 @@ argument_specs:
         type: list
         elements: str
         description: Names of repositories that other roles manage. This role does not remove them.
+      base_bundle:
+        type: bool
+        description: Whether packages come only from the bundle that `cluster up` has copied to the node.
       base_sysctl:
         type: dict
         description: Kernel settings by name.

@@ -7,6 +7,10 @@
     names: "{{ (__base_state.stdout | from_json).leftovers }}"
   when: (__base_state.stdout | from_json).leftovers | length > 0
 
+- name: Use a bundle
+  ansible.builtin.import_tasks: bundle.yml
+  when: base_bundle or (__base_state.stdout | from_json).bundle
+
 - name: Add package repositories
   ansible.builtin.import_tasks: repositories.yml
 

@@ -88,6 +88,7 @@ def test_nodes_are_removed_only_if_no_node_was_unreachable(
     for name in ("back_up_own_files", "delete_records", "record_applied_roles"):
         monkeypatch.setattr(f"cluster_cli.operations.up.{name}", MagicMock())
     run, remove = MagicMock(), MagicMock()
+    run.workspace.topology.system.bundle = None
     monkeypatch.setattr("cluster_cli.operations.up.stages_for", lambda *_: ())
     monkeypatch.setattr("cluster_cli.operations.up.apply", lambda *_, **__: ConvergeResult(unreachable=lost))
     monkeypatch.setattr("cluster_cli.operations.up.remove", remove)

@@ -7,6 +7,9 @@ from tests.paths import ROOT
 NAMES = re.compile(rb"\b(apt|apt-get|dpkg|dpkg-query|debconf|dnf|rpm)\b", re.IGNORECASE)
 # These files run package tools, or write their settings.
 USE_THE_TOOLS = {
+    "cluster_cli/operations/bundles/install.py",
+    "cluster_cli/operations/bundles/system_packages.py",
+    "cluster_cli/operations/runners/files/prepare.sh",
     "cluster_cli/platforms/debian.py",
     "cluster_cli/platforms/dnf_repositories.py",
     "cluster_cli/platforms/el.py",
@@ -23,6 +26,7 @@ USE_THE_TOOLS = {
     "cluster_node/packages/dpkg.py",
     "cluster_node/packages/query.py",
     "cluster_node/packages/rpm.py",
+    "roles/base/tasks/bundle.yml",
     "roles/hardening/templates/debian/updates-service.conf.j2",
     "roles/hardening/templates/debian/updates.conf.j2",
     "roles/hardening/templates/rhel/updates-service.conf.j2",
