@@ -19,7 +19,6 @@ ARGUMENTS_KEY = f"{__name__}.arguments"  # in `context.meta`: the words of the c
 LOOKING = ("status", "logs", "alerts", "backups")  # they take no lock, and always get a new answer
 REPEATABLE = ("up", "plan", "verify", "upgrade")  # another runner may start them again
 SINGLE = ("down", "exec", "trust", "node", "disk", "drill", "switchover", "failover", "rejoin", "recover")
-ENDLESS_OPTIONS = ("watch", "follow")
 OUTPUT_OPTIONS = ("junit",)  # they name a file that the command writes
 
 
@@ -85,14 +84,13 @@ def hand_over(verb: str, workspace: "Workspace", context: click.Context, paramet
 
 
 def refuse_local_options(context: click.Context, parameters: dict[str, Any]) -> None:
-    """Raise ClusterError (exit 2) for an option that reads a file of this machine, or that never ends."""
+    """Raise ClusterError (exit 2) for an option that reads a file of this machine."""
     for option in context.command.params:
         value = parameters.get(str(option.name))
-        is_input = isinstance(value, Path) and option.name not in ("cluster", *OUTPUT_OPTIONS)
-        if is_input or (value and option.name in ENDLESS_OPTIONS):
+        if isinstance(value, Path) and option.name not in ("cluster", *OUTPUT_OPTIONS):
             raise ClusterError(
                 f"{max(option.opts, key=len)} does not work through a runner",
-                why="it reads a file of this machine" if is_input else "the job on the runner would never end",
+                why="it reads a file of this machine",
                 hint="run the command without this option",
                 code=Exit.USAGE,
             )

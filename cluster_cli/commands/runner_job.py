@@ -33,6 +33,8 @@ class Stream(io.RawIOBase):
 def main() -> None:
     """Unpack the job, run its command, and report the exit code."""
     job = payload.decode(sys.stdin.buffer.read())
+    with suppress(OSError):  # Receptor would keep the payload until the control machine has seen the job's end
+        os.truncate("/proc/self/fd/0", 0)
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     worker = Worker(job, os.dup(1))
     for name in ("stdout", "stderr"):

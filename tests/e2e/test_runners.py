@@ -3,6 +3,7 @@
 # Needs: podman
 
 import json
+import os
 import signal
 import socket
 import ssl
@@ -28,7 +29,7 @@ from cluster_cli.security.secrets.runner_secrets import rsa_private_key
 from cluster_cli.security.secrets.store import Secrets
 from tests.fork_server import CLUSTER
 
-from .support import runner_sites
+from .support import package_updates, runner_sites
 from .support.command import call_at_stage, cluster, kill_during_stage, start, wait_for
 from .support.data_tier import only_in_drills
 from .support.runner_sites import Site
@@ -77,6 +78,7 @@ def test_a_cluster_behind_runners_is_set_up_although_the_command_is_killed(site:
     with pytest.raises(OSError, match="timed out"):
         socket.create_connection((site.machines.addresses["web1"], 22), timeout=2)
     assert kill_during_stage("base", ["up", folder], after=1)
+    assert site.machines.run("run1", "find /run/cluster-runner/units -name stdin -size +0").stdout == ""
     assert (other := cluster("verify", folder)).code == 75, other
 
     done = cluster("up", folder)
@@ -97,9 +99,26 @@ def test_the_ordinary_commands_work(folder: Path, tmp_path: Path) -> None:
     assert (verify := cluster("verify", folder, "--junit", tmp_path / "junit.xml")).code == 0, verify
     assert "<testcase" in (tmp_path / "junit.xml").read_text()
     assert (status := cluster("status", "e2e-runners", "-o", "json")).json["healthy"], status
-    assert (upgrade := cluster("upgrade", "-C", folder, "--yes", "-o", "json")).code == 0, upgrade
     assert (wrong := cluster("up", folder, "-n", "web9", "-o", "json")).json["error"]["code"] == 2, wrong
     assert check_history(Workspace.open(folder).paths.state).fault is None
+
+
+def test_an_update_is_installed(site: Site, folder: Path) -> None:
+    for script in (package_updates.install_script("1"), package_updates.offer_script("2")):
+        assert (done := site.machines.run("web1", script)).returncode == 0, done
+    upgrade = cluster("upgrade", "-C", folder, package_updates.FIRST, "--yes", "-o", "json")
+    assert (upgrade.code, upgrade.json["schema_version"]) == (0, 1), upgrade
+    assert site.machines.run("web1", f"dpkg-query -W {package_updates.FIRST}").stdout.split()[1] == "2"
+
+
+def test_the_status_can_be_watched(folder: Path) -> None:
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # a test in the background inherits "ignore"
+    process = start("status", folder, "--watch", "-o", "json")
+    assert process.stdout
+    assert all(json.loads(process.stdout.readline())["healthy"] for _ in range(2))
+    process.send_signal(signal.SIGINT)
+    output = process.communicate(timeout=60)
+    assert process.returncode == 0, output
 
 
 def test_a_question_is_answered_on_the_control_machine(folder: Path) -> None:
@@ -159,31 +178,32 @@ def test_no_secret_is_on_a_runner(site: Site, folder: Path) -> None:
     assert search(site, "run1", folder, "grep -rlFf - /var; rm /var/planted") == "/var/planted\n"
 
 
+def distance_costs(site: Site, machine: str, folder: Path) -> float:
+    """Print the times of `up --full` without and with 100 ms to a machine, and return the median ratio."""
+
+    def seconds() -> float:
+        assert (done := cluster("up", folder, "--full")).code == 0, done
+        return round(done.seconds, 1)
+
+    pairs = []
+    for _ in range(3):  # in turns, because the load of this machine changes
+        near = seconds()
+        with runner_sites.far_away(site, machine, 100):
+            start_time = time.monotonic()
+            socket.create_connection((site.machines.addresses[machine], 22), timeout=5).close()
+            assert time.monotonic() - start_time >= 0.1
+            pairs.append((near, seconds()))
+    print(f"seconds without and with 100 ms to {machine}: {pairs}; load {os.getloadavg()[1]:.1f}")
+    return median(far / near for near, far in pairs)
+
+
 def test_a_runner_hides_the_distance(site: Site, folder: Path, tmp_path: Path) -> None:
-    def seconds(cluster_folder: Path) -> list[float]:
-        runs = [[cluster("up", cluster_folder, *flags) for _ in range(3)] for flags in (["--full"], [])]
-        assert all(done.code == 0 for group in runs for done in group), runs
-        return [round(median(done.seconds for done in group), 1) for group in runs]
-
-    def round_trip(machine: str) -> float:
-        start_time = time.monotonic()
-        socket.create_connection((site.machines.addresses[machine], 22), timeout=5).close()
-        return time.monotonic() - start_time
-
-    near = seconds(folder)
-    with runner_sites.far_away(site, "run1", 100):
-        assert round_trip("run1") >= 0.1
-        far = seconds(folder)
     direct = {key: value for key, value in site.topology().items() if key != "runners"}
     (tmp_path / "topology.yml").write_text(yaml.safe_dump(direct | SERVICES))
     (tmp_path / "secrets.yml").write_bytes((folder / "secrets.yml").read_bytes())
+    with_runner = distance_costs(site, "run1", folder)
     with runner_sites.direct_access(site):
-        direct_near = seconds(tmp_path)
-        with runner_sites.far_away(site, "web1", 100):
-            assert round_trip("web1") >= 0.1
-            direct_far = seconds(tmp_path)
-    print(f"up --full, up: runner {near}, at 100 ms {far}; by SSH {direct_near}, at 100 ms {direct_far}")
-    assert far[0] < direct_far[0]
+        assert with_runner < distance_costs(site, "web1", tmp_path)
 
 
 def test_another_runner_continues_after_one_is_killed(site: Site, folder: Path) -> None:

@@ -14,7 +14,7 @@ from cluster_cli.base.files import replace
 from cluster_cli.operations.runners import changes, frames, payload
 from cluster_cli.operations.runners.receptor import RefusedError
 from cluster_cli.operations.runners.site import Site, reason
-from cluster_cli.operations.runners.worker import STOP
+from cluster_cli.operations.runners.worker import ABANDONED_SECONDS, FOLLOWED, STOP
 
 ATTEMPTS, PAUSE_SECONDS = 3, 1  # to connect again, after the connection broke
 Write = Callable[[str, str], None]  # prints text on "stdout" or "stderr"
@@ -64,6 +64,7 @@ class Follower:
         file: The file of the record, or None.
         write: Prints the job's output. Without it, nothing is shown, and only the changes are stored.
         has_open_run: Whether the caller has seen the start of a run, but not its end.
+        last_message: The work unit of the latest message to the job.
     """
 
     site: Site
@@ -72,14 +73,16 @@ class Follower:
     write: Write | None
     position: int = 0
     has_open_run: bool = False
-    messages: list[str] = field(default_factory=list)
+    last_message: str = ""
+    last_message_at: float = field(default_factory=time.monotonic)
 
     def follow(self) -> int:
         """Return the job's exit code. Ctrl-C interrupts the job, and another one stops following it."""
         try:
             return self._follow()
         except KeyboardInterrupt:
-            tell(f"interrupting the job on {self.record.runner}")
+            if self.file:
+                tell(f"interrupting the job on {self.record.runner}")
             with suppress(OSError, RefusedError):
                 self._send(STOP, None)
             try:
@@ -122,16 +125,22 @@ class Follower:
                     self.has_open_run = isinstance(event, events.RunStarted)
                 emit(event)
             case "output" if self.write:
-                with suppress(BrokenPipeError):  # the job's changes must be stored even if nobody reads on
+                try:
                     self.write(frame["stream"], frame["text"])
+                except BrokenPipeError:  # nobody reads on, but the job's changes must still be stored
+                    self.write = None
+                    if not self.file:
+                        self._send(STOP, None)
+            case "alive" if not self.file and time.monotonic() > self.last_message_at + ABANDONED_SECONDS / 6:
+                self._send(FOLLOWED, None)
             case "change" if is_new:
                 changes.apply(frame["change"], self.site.workspace.paths, self.record.watched)
                 if "before" in frame["change"]:  # the job's own edit does not make it another job
                     self.record.version = payload.version(self.site.workspace)
                 self._note_handled(end)
-            case "question" if is_new and self.write:
+            case "question" if is_new:
                 question = Question(**frame["fields"] | {"details": tuple(frame["fields"]["details"])})
-                self._send(str(frame["number"]), current_caller().ask(question))
+                self._send(str(frame["number"]), current_caller().ask(question) if self.write else None)
                 self._note_handled(end)
 
     def _note_handled(self, end: int) -> None:
@@ -141,12 +150,16 @@ class Follower:
     def _send(self, name: str, content: str | None) -> None:
         line = json.dumps({"message": f"{self.record.key}.{name}", "content": content})
         with self.site.connect(self.record.runner) as connection:
-            self.messages.append(connection.submit(f"{line}\n".encode()))
+            if self.last_message:
+                with suppress(RefusedError):
+                    connection.release(self.last_message)
+            self.last_message = connection.submit(f"{line}\n".encode())
+        self.last_message_at = time.monotonic()
 
     def forget(self) -> None:
         """Delete the record, and the job's payload and output on the runner."""
         if self.file:
             self.file.unlink(missing_ok=True)
         with suppress(OSError, RefusedError), self.site.connect(self.record.runner) as connection:
-            for unit in (self.record.unit, *self.messages):
+            for unit in filter(None, (self.record.unit, self.last_message)):
                 connection.release(unit)

@@ -23,7 +23,18 @@ from cluster_cli.topology.files import resolve_path, ssh_settings
 
 JOB_FILE = "runner-job.json"  # in the state directory: the job whose end this machine has not seen yet
 LOCAL_STATE = ("lock", "lock.owner.json", "tuning.lock", "kubeconfig", JOB_FILE)
-PASSED_VARIABLES = (*("CLUSTER_TOPOLOGY", "CLUSTER_ACCELERATE", "COLORTERM", "COLUMNS", "NO_COLOR", "TERM", "TZ"),)
+PASSED_VARIABLES = (
+    *(
+        "CLUSTER_TOPOLOGY",
+        "CLUSTER_DESIGNS_FROM",
+        "CLUSTER_ACCELERATE",
+        "COLORTERM",
+        "COLUMNS",
+        "NO_COLOR",
+        "TERM",
+        "TZ",
+    ),
+)
 PRIVATE = Path("/run/job")  # in the sandbox
 JOURNALS_PER_VERB = 3  # enough to estimate how long the stages take
 

@@ -23,7 +23,8 @@ from cluster_cli.render.workspace import Workspace
 ALIVE_SECONDS = 5
 ANSWER_SECONDS = 900  # an unanswered question must not keep the nodes locked
 POLL_SECONDS = 0.2
-STOP = "stop"  # the message that interrupts a job; an answer is named by the number of its question
+ABANDONED_SECONDS = 180  # a job that only looks, such as `status --watch`, ends if nobody follows it for so long
+STOP, FOLLOWED = "stop", "followed"  # names of messages; an answer is named by the number of its question
 MILESTONES = (events.RunStarted, events.StageStarted, events.StageEnded, events.NodeStep, events.TopologyEdited)
 
 
@@ -98,13 +99,23 @@ class Worker:
     def _message(self, name: str) -> Path:
         return Path(MESSAGES, f"{self.job.key}.{name}")
 
+    def _take(self, name: str) -> bool:
+        """Return whether a message has come, and delete it."""
+        if has_come := self._message(name).exists():
+            self._message(name).unlink()
+        return has_come
+
     def _keep_in_touch(self) -> None:
+        followed_at = time.monotonic()
         while True:
             self.send("alive")
             for _ in range(round(ALIVE_SECONDS / POLL_SECONDS)):
                 time.sleep(POLL_SECONDS)
-                if self._message(STOP).exists():
-                    self._message(STOP).unlink()
+                is_abandoned = self.job.command.only_looks and time.monotonic() > followed_at + ABANDONED_SECONDS
+                if self._take(FOLLOWED):
+                    followed_at = time.monotonic()
+                elif self._take(STOP) or is_abandoned:
+                    followed_at = time.monotonic()
                     os.kill(os.getpid(), signal.SIGINT)
 
     def _renew_lock(self) -> None:

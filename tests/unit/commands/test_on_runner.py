@@ -15,9 +15,11 @@ runners: {run1: {address: 127.0.0.1}}
 """
 
 
-def test_an_endless_command_is_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_option_that_reads_a_local_file_is_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (tmp_path / "topology.yml").write_text(TOPOLOGY)
     (tmp_path / "key").touch()
     with pytest.raises(SystemExit, match="2"):
-        main(["status", str(tmp_path), "--watch", "-o", "json"])
-    assert json.loads(capsys.readouterr().out)["error"]["what"] == "--watch does not work through a runner"
+        main(["up", str(tmp_path), "--recovery-sheet", str(tmp_path / "key"), "-o", "json"])
+    assert (
+        json.loads(capsys.readouterr().out)["error"]["what"] == "--recovery-sheet does not work through a runner"
+    )
