@@ -21,14 +21,14 @@ def database_names(context: click.Context, _parameter: click.Parameter, prefix: 
 def section_keys(section: str, context: click.Context, prefix: str) -> list[str]:
     """Return the keys of a topology section that begin with the prefix. Return [] if the file is unreadable."""
     from cluster_cli.commands.corrected_line import is_cluster
+    from cluster_cli.render.designs import merged_file
     from cluster_cli.render.load import find_topology
-    from cluster_cli.topology.shorthand import read_expanded
 
     # Look for the cluster's path among the unparsed arguments first. click leaves that path unparsed while the
     # user is still typing the value of the last option.
     cluster = next(filter(is_cluster, context.args), context.params["cluster"] or Path())
     try:
-        section_names = read_expanded(find_topology(cluster).read_text())[0].plain[section]
+        section_names = merged_file(find_topology(cluster)).tree.plain[section]
         return [name for name in section_names if name.startswith(prefix)]
     except Exception:  # stay silent: an error message would appear in the line that the user is typing
         return []

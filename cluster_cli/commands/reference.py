@@ -42,6 +42,7 @@ Durations are numbers with `ms`, `s`, `m`, `h` or `d`, such as `500ms` or `2s`. 
 EXAMPLES = {
     "node_defaults": "node_defaults: {site: rack1, ssh: {port: 2222}}",
     "name": "name: shop",
+    "extends": "extends: ../design.yml",
     "provider": "provider: existing",
     "network": "network: {subnet: 10.0.0.0/24}",
     "networks": "networks: {management: {subnet: 10.0.1.0/24}, storage: {subnet: 10.0.3.0/24}}",

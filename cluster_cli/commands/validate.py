@@ -11,9 +11,10 @@ from cluster_cli.commands.options import cluster_argument, output_option
 
 @click.command(short_help="Check the topology file without contacting any node.")
 @cluster_argument
+@click.option("--merged", is_flag=True, help="Print the topology with everything that it inherits by `extends`.")
 @output_option
 @click.pass_context
-def command(context: click.Context, cluster: Path, output: str) -> None:
+def command(context: click.Context, cluster: Path, merged: bool, output: str) -> None:
     """Check the topology file without contacting any node.
 
     All problems are shown at once, one per line, in the format
@@ -23,7 +24,9 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
     would not survive the loss of one site. It also warns if the cluster's own Ceph has all its backups.
     """
     from cluster_cli.base.errors import Exit
-    from cluster_cli.render.load import TopologyError
+    from cluster_cli.base.topology_file import read_text
+    from cluster_cli.render.load import TopologyError, find_topology
+    from cluster_cli.render.overrides import as_one_file, merged_values
     from cluster_cli.render.sites import site_risks
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
@@ -47,6 +50,7 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
             raise
         rows = [
             {
+                "file": position.file or str(find_topology(cluster)),
                 "line": position.line,
                 "column": position.column,
                 "path": list(problem.path),
@@ -66,7 +70,12 @@ def command(context: click.Context, cluster: Path, output: str) -> None:
         click.echo(f"warning: {risk}", err=True)
     if output == "json":
         document = {"schema_version": 1, "valid": True, "problems": [], "site_risks": list(map(asdict, risks))}
-        click.echo(json.dumps(document, indent=1))
+        path = workspace.paths.topology
+        click.echo(
+            json.dumps(document | ({"merged": merged_values(read_text(path), path)} if merged else {}), indent=1)
+        )
+    elif merged:
+        click.echo(as_one_file(read_text(workspace.paths.topology), workspace.paths.topology), nl=False)
     else:
         click.echo(
             f"{workspace.paths.topology} is valid: cluster {workspace.topology.name}, "

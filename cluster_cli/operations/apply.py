@@ -9,6 +9,7 @@ from cluster_cli.base.counts import count
 from cluster_cli.base.events import Detail, RunSummary
 from cluster_cli.operations.existing import data_machines, disks
 from cluster_cli.operations.existing.consent import Consent, ServicesInUseError, ask_to_replace
+from cluster_cli.operations.rehearsal.applied import store_applied
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.topology_change import write_addresses
 from cluster_cli.operations.up import only_creates_nodes, planned_stage_names, up
@@ -144,6 +145,7 @@ def run_up(workspace: Workspace, request: Request, consent: Consent) -> tuple[Ru
     arguments: dict[str, object] = {"nodes": request.nodes, "only": request.only, "verify": verify}
     if request.removed:
         arguments["removed"] = request.removed
+    digest = workspace.sha256
     with record_run(
         workspace,
         "up",
@@ -168,4 +170,6 @@ def run_up(workspace: Workspace, request: Request, consent: Consent) -> tuple[Ru
         run.code = outcome.code
         if verify and outcome.code == 0 and not (request.only or request.nodes):
             progress.clear(workspace)
+        if outcome.code == 0 and not (request.only or request.nodes) and digest == workspace.sha256:
+            store_applied(workspace)
     return run.folder, outcome

@@ -8,7 +8,7 @@ from platformdirs import user_state_path
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.run_results import result_label
-from cluster_cli.render.load import read_text
+from cluster_cli.base.topology_file import read_text
 from cluster_cli.runs.history import chain, past_runs
 from cluster_cli.topology.syntax import UnreadableError, read
 

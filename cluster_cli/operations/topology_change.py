@@ -8,9 +8,11 @@ from pathlib import Path
 
 from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.topology_file import read_text
 from cluster_cli.render import edit
-from cluster_cli.render.load import TopologyError, parse, read_text
+from cluster_cli.render.load import TopologyError, parse
 from cluster_cli.render.node_edits.settings import set_value
+from cluster_cli.render.overrides import as_one_file, edit_own_file
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs import lock
 from cluster_cli.topology.addresses import cluster_addresses, separate_addresses, traffic_addresses
@@ -72,19 +74,29 @@ def prepare_change(
     """
     path = Path(os.path.realpath(workspace.paths.topology))
     old = read_text(path)
-    new = edit_text(old.replace("\r\n", "\n"))
-    topology = parse_or_refuse(new, refusal)
-    for node, address in addresses_to_pin(workspace.topology, topology, nodes).items():
-        new = set_value(new, node, "address", address)
-    for node, addresses in separate_addresses_to_pin(workspace.topology, topology, nodes).items():
-        new = set_value(new, node, "addresses", f"{{{addresses}}}")
-    topology = parse_or_refuse(new, refusal)
+
+    def edit_and_pin(text: str) -> str:
+        text = edit_text(text)
+        edited = parse_or_refuse(text, path, refusal)
+        for node, address in addresses_to_pin(workspace.topology, edited, nodes).items():
+            text = set_value(text, node, "address", address)
+        for node, addresses in separate_addresses_to_pin(workspace.topology, edited, nodes).items():
+            text = set_value(text, node, "addresses", f"{{{addresses}}}")
+        return text
+
+    new = edit_own_file(old.replace("\r\n", "\n"), workspace.paths.topology, edit_and_pin)
+    topology = parse_or_refuse(new, workspace.paths.topology, refusal)
     if others := other_changed_nodes(workspace.topology, topology, nodes):
         reason = (
             f"{', '.join(others)} would also change, for example through a YAML anchor or an automatic address"
         )
         raise ClusterError(refusal.message, why=reason, hint=f"edit {path}, then: cluster up", code=Exit.USAGE)
     return TopologyChange(path, old, new.replace("\n", "\r\n") if "\r\n" in old else new, topology)
+
+
+def whole_text(workspace: Workspace) -> str:
+    """Return the topology as one text, with what it inherits, for finding where it names a node."""
+    return as_one_file(read_text(workspace.paths.topology).replace("\r\n", "\n"), workspace.paths.topology)
 
 
 def write_addresses(workspace: Workspace, addresses: Mapping[str, IPv4Address]) -> Workspace:
@@ -105,10 +117,10 @@ def write_addresses(workspace: Workspace, addresses: Mapping[str, IPv4Address]) 
     return replace(workspace, topology=workspace.topology.model_copy(update={"nodes": nodes | changed}))
 
 
-def parse_or_refuse(text: str, refusal: Refusal) -> Topology:
+def parse_or_refuse(text: str, path: Path, refusal: Refusal) -> Topology:
     """Parse the changed topology. Raises ClusterError with the reasons if it is not valid."""
     try:
-        return parse(text)
+        return parse(text, path)
     except TopologyError as error:
         reasons = "\n         ".join(str(problem) for _, problem in error.problems)
         raise ClusterError(refusal.message, why=reasons, hint=refusal.hint, code=Exit.USAGE) from None

@@ -2,7 +2,7 @@
 
 import os
 import tempfile
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from difflib import unified_diff
 from io import StringIO
 from itertools import groupby
@@ -13,7 +13,9 @@ from ruamel.yaml import YAML
 from ruamel.yaml.comments import CommentedMap, CommentedSeq
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.render.load import parse, read_text
+from cluster_cli.base.topology_file import read_text
+from cluster_cli.render.load import parse
+from cluster_cli.render.overrides import edit_own_file
 from cluster_cli.topology.ranges import as_range, expand
 
 # The indentation styles to try. Each has the indentation of maps, of lists, and of the dash in a list.
@@ -22,15 +24,11 @@ INDENTATIONS = ((2, 4, 2), (2, 2, 0), (4, 4, 2), (4, 6, 4))
 
 def revoke(path: Path, entries: Iterable[str]) -> None:
     """Add entries to access.revoked. Raises ClusterError if that fails; the file then stays unchanged."""
-    path = Path(os.path.realpath(path))
-    old_text = read_text(path)
-    yaml, tree = load_round_trip(old_text)
-    access = tree.setdefault("access", CommentedMap())
-    revoked = access.setdefault("revoked", CommentedSeq())
-    revoked.extend(entries)
-    new_text = leading_blank_lines(old_text) + to_yaml(yaml, tree)
-    parse(new_text, path)
-    replace_file(path, new_text)
+
+    def change(tree: Any) -> None:
+        tree.setdefault("access", CommentedMap()).setdefault("revoked", CommentedSeq()).extend(entries)
+
+    change_file(path, change)
 
 
 def swap_with_spare(path: Path, node: str, spare: str) -> str:
@@ -38,19 +36,32 @@ def swap_with_spare(path: Path, node: str, spare: str) -> str:
 
     Raises ClusterError if the result would not be a valid topology; the file then stays unchanged.
     """
-    path = Path(os.path.realpath(path))
-    old_text = read_text(path)
-    yaml, tree = load_round_trip(old_text)
-    seen: set[int] = set()  # an alias and its anchor are the same list, which must be changed only once
-    for database in tree["databases"].values():
-        for names in (database.get(key) for key in ("nodes", "spares", "delayed")):
-            if names is not None and id(names) not in seen:
-                seen.add(id(names))
-                rename_entries(names, {node: spare, spare: node})
-    new_text = leading_blank_lines(old_text) + to_yaml(yaml, tree)
+
+    def change(tree: Any) -> None:
+        seen: set[int] = set()  # an alias and its anchor are the same list, which must be changed only once
+        for database in tree["databases"].values():
+            for names in (database.get(key) for key in ("nodes", "spares", "delayed")):
+                if names is not None and id(names) not in seen:
+                    seen.add(id(names))
+                    rename_entries(names, {node: spare, spare: node})
+
+    return change_file(path, change)
+
+
+def change_file(path: Path, change: Callable[[Any], None]) -> str:
+    """Let `change` alter the parsed topology, and write the result if it is valid. Return the diff."""
+
+    def edit(text: str) -> str:
+        yaml, tree = load_round_trip(text)
+        change(tree)
+        return leading_blank_lines(text) + to_yaml(yaml, tree)
+
+    real_path = Path(os.path.realpath(path))
+    old_text = read_text(real_path)
+    new_text = edit_own_file(old_text, path, edit)
     parse(new_text, path)
-    replace_file(path, new_text)
-    return format_diff(old_text, new_text, path.name)
+    replace_file(real_path, new_text)
+    return format_diff(old_text, new_text, real_path.name)
 
 
 def format_diff(old_text: str, new_text: str, name: str) -> str:

@@ -6,18 +6,17 @@ from dataclasses import replace
 from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.topology_file import FILE_NAME
+from cluster_cli.base.topology_file import FILE_NAME, read_text
+from cluster_cli.render.designs import merged_file, read_merged
 from cluster_cli.render.playbooks import check_playbook_files
 from cluster_cli.render.rules import complete_topology, rule_violations
 from cluster_cli.topology.characters import invalid_characters
 from cluster_cli.topology.files import file_problems
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
-from cluster_cli.topology.shorthand import read_expanded
 from cluster_cli.topology.syntax import Position, Tree, UnreadableError
 from cluster_cli.topology.validation import valid_parts
 
-MAX_BYTES = 1024 * 1024
 MAX_SHOWN = 100  # maximum number of problems shown
 
 Check = Callable[[Topology], Iterator[Problem]]
@@ -28,7 +27,10 @@ class TopologyError(ClusterError):
 
     def __init__(self, path: Path, problems: list[tuple[Position, Problem]]) -> None:
         self.problems = problems
-        self.rows = [f"{path}:{position.line}:{position.column}: {problem}" for position, problem in problems]
+        self.rows = [
+            f"{position.file or path}:{position.line}:{position.column}: {problem}"
+            for position, problem in problems
+        ]
         count = f"{len(problems)} problems" if len(problems) > 1 else "1 problem"
         super().__init__(
             f"{count} in {path}; nothing was changed",
@@ -68,35 +70,19 @@ def load(path: Path) -> Topology:
 
 
 def parse(text: str, path: Path = Path(FILE_NAME)) -> Topology:
-    """Return the valid topology in `text`. Files named in the topology are not read; `path` is for messages."""
+    """Return the valid topology in `text`. Of the files that it names, only its designs are read."""
     return parse_and_validate(text, path, lambda _: iter(()))
-
-
-def read_text(path: Path) -> str:
-    """Return the text of the file."""
-    try:
-        if path.stat().st_size > MAX_BYTES:
-            raise unreadable_error(path, f"it is larger than {MAX_BYTES // 1024} KiB, the limit for a topology")
-        return path.read_bytes().decode("utf-8-sig")
-    except UnicodeDecodeError as error:
-        raise unreadable_error(path, "it is not UTF-8 text", "save it as UTF-8") from error
-    except (OSError, ValueError) as error:
-        raise unreadable_error(path, getattr(error, "strerror", None) or str(error)) from error
-
-
-def unreadable_error(path: Path, reason: str, hint: str = "specify a readable topology.yml") -> ClusterError:
-    """Return the error for a file that cannot be read."""
-    return ClusterError(f"{path} cannot be read", why=reason, hint=hint, code=Exit.USAGE)
 
 
 def parse_and_validate(text: str, path: Path, extra_rules: Check) -> Topology:
     """Return the valid topology in `text`, after checking the usual rules and `extra_rules`."""
     try:
-        tree, syntax_problems = read_expanded(text)
+        merged = read_merged(text, path)
     except UnreadableError as error:
         line = error.position.line
-        invalid = invalid_characters(text, (line - 1, line))
+        invalid = [] if error.position.file else invalid_characters(text, (line - 1, line))
         raise TopologyError(path, invalid or [(error.position, error.problem)]) from error
+    tree, syntax_problems = merged.expanded, merged.problems
     if not isinstance(tree.plain, dict):
         message = "the file is empty" if tree.plain is None else "the file must be a map of keys"
         syntax_problems.append((Position(1, 1), Problem((), message, "start from a template: cluster init DIR")))
@@ -108,14 +94,14 @@ def parse_and_validate(text: str, path: Path, extra_rules: Check) -> Topology:
     problems = [problem for problem in all_problems if problem.path not in reported]
     if parts.topology is None or problems or syntax_problems:
         located = in_file_order(tree, problems, syntax_problems)
-        raise TopologyError(path, invalid_characters(text, {position.line for position, _ in located}) or located)
+        own_lines = {position.line for position, _ in located if not position.file}
+        raise TopologyError(path, invalid_characters(text, own_lines) or located)
     return complete_topology(parts.topology)
 
 
 def topology_error(path: Path, problems: Iterable[Problem]) -> TopologyError:
     """Return the error for problems that were found after reading the topology."""
-    tree, _ = read_expanded(read_text(path))
-    return TopologyError(path, in_file_order(tree, problems, ()))
+    return TopologyError(path, in_file_order(merged_file(path).expanded, problems, ()))
 
 
 def in_file_order(
@@ -124,7 +110,7 @@ def in_file_order(
     """Return the distinct problems with their positions, in the order of the file."""
     located = {*syntax_problems, *((tree.position(problem.path), problem) for problem in problems)}
     distinct: dict[tuple[object, ...], tuple[Position, Problem]] = {}
-    for position, problem in sorted(located, key=lambda row: (row[0], str(row[1]))):
+    for position, problem in sorted(located, key=lambda row: (row[0].file, row[0], str(row[1]))):
         key = position, problem.message, problem.hint, common_path(problem.path)
         if key not in distinct:
             distinct[key] = (position, problem)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.paths import ClusterPaths
+from cluster_cli.render.designs import merged_file, texts_digest
 from cluster_cli.render.load import find_topology, load
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import did_you_mean
@@ -64,7 +65,9 @@ class Workspace:
 
     @property
     def sha256(self) -> str:
-        """Return the hash of the topology file, which identifies the version that a run used."""
+        """Return the hash of the topology file, with its designs. It identifies the version that a run used."""
+        if self.topology.extends:
+            return texts_digest([self.paths.topology, *merged_file(self.paths.topology).designs])
         return hashlib.sha256(self.paths.topology.read_bytes()).hexdigest()
 
     def group(self, name: str) -> tuple[Host, ...]:

@@ -28,6 +28,7 @@ from cluster_cli.nodes import sessions, ssh
 from cluster_cli.nodes.contact import Contact
 from cluster_cli.nodes.lock.lease import LEASE_FILE, Lease, control_id
 from cluster_cli.nodes.lock.nodes import contact_and_lock, lock_known_nodes
+from cluster_cli.render.designs import design_version
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs import lock
 from cluster_cli.runs.history import chain, last_runs, rundir
@@ -238,6 +239,8 @@ def record_in_history(
         "args": dict(arguments),
     }
     facts["topology"] = str(workspace.paths.topology)
+    if workspace.topology.extends:
+        facts["design"] = design_version(workspace.paths.topology)
     entry = HistoryEntry(chain.append_record(path, "started", facts))
     try:
         yield entry

@@ -136,6 +136,11 @@ class Lab(Model):
         description="Base image of the nodes, such as `registry.example.com/debian:12`. Name its system in "
         "`release`. Default: an image that is built from Debian packages, so no image registry is needed.",
     )
+    closed: bool = Field(
+        default=False,
+        description="Whether the lab's network has no route out, so that the nodes reach only each other and this "
+        "machine. They then need `system.bundle`. It applies when the lab is created.",
+    )
     distance: Distance | None = Field(
         default=None,
         description="Simulated packet delay and packet loss between nodes at different sites (see a node's "
@@ -260,6 +265,11 @@ class Topology(Model):
     """A cluster."""
 
     name: Name = Field(description="Name of the cluster.")
+    extends: FilePath | None = Field(
+        default=None,
+        description="A shared topology, the design, from which this one inherits everything but `name`. Maps are "
+        "merged, lists are replaced, and `null` removes an entry.",
+    )
     provider: ProviderName = Field(
         default=OWN_MACHINES,
         description="`podman` or `docker` creates the nodes as containers (a lab). `existing` uses your own "

@@ -25,17 +25,17 @@ LocatedProblems = list[tuple[Position, Problem]]
 
 
 def read_expanded(text: str) -> tuple[Tree, LocatedProblems]:
-    """Parse the text and expand its shorthand. Return the tree, and the problems that did not stop the parser.
+    """Parse the text and expand its ranges. Return the tree, and the problems that did not stop the parser.
 
     Raises UnreadableError if the text cannot be parsed.
     """
     tree, problems = read(text)
-    expanded_tree, range_problems = expand_shorthand(tree)
+    expanded_tree, range_problems = expand_ranges(tree)
     return expanded_tree, [*problems, *range_problems]
 
 
-def expand_shorthand(tree: Tree) -> tuple[Tree, LocatedProblems]:
-    """Return the tree with expanded shorthand, and the problems that were found in ranges.
+def expand_ranges(tree: Tree) -> tuple[Tree, LocatedProblems]:
+    """Return the tree with expanded ranges and without `x-` keys, and the problems that were found in ranges.
 
     Raises UnreadableError if the result would be too large.
     """
@@ -46,7 +46,7 @@ def expand_shorthand(tree: Tree) -> tuple[Tree, LocatedProblems]:
     )
     check_size(without_extensions)
     expander = RangeExpander()
-    return with_defaults(expander.expand_value(without_extensions, Topology, ())), expander.problems
+    return expander.expand_value(without_extensions, Topology, ()), expander.problems
 
 
 def check_size(tree: Tree) -> None:

@@ -63,10 +63,11 @@ PARSER_MESSAGES = (
 
 @dataclass(frozen=True, order=True)
 class Position:
-    """A position in the file. Lines and columns count from 1."""
+    """A position in the file. Lines and columns count from 1. `file` is set if it is a design's file."""
 
     line: int
     column: int
+    file: str = ""
 
 
 @dataclass(frozen=True)

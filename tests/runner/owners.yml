@@ -56,6 +56,7 @@ e2e/fencing: [fencing, cluster_cli/*/pacemaker/fenc*, cluster_cli/providers/cont
 e2e/first: [keepalived, virtual_ips, haproxy, cluster_cli/operations/plan*, cluster_cli/operations/up.py, cluster_cli/runs/*]
 e2e/first_release: &takeover
   [managed_files, service_config, cluster_cli/runs/node_state/*, cluster_node/sent/state.py, cluster_cli/security/*]
+e2e/fleet: [cluster_cli/operations/fleet/*, cluster_cli/commands/*fleet.py, cluster_cli/render/designs.py]
 e2e/full_template: [cluster_cli/templates/topologies/full.yml]
 e2e/hadoop: [hadoop]
 e2e/host_systems: [ssh_trust, access, login_files, audit, selinux, roles/logs/*launcher*]
@@ -90,6 +91,7 @@ e2e/provider_opentofu: [cluster_cli/providers/virtual/*, cluster_cli/providers/o
 e2e/provider_vsphere: [cluster_cli/providers/virtual/*, cluster_cli/providers/vsphere/*]
 e2e/random_drills: *drills
 e2e/release_upgrade: [upgrade, cluster_cli/operations/upgrade/*]
+e2e/rehearse: [cluster_cli/operations/rehearsal/*, cluster_cli/commands/rehearse.py]
 e2e/repositories: [cluster_cli/*/repositor*.py, roles/base/*/repositor*]
 e2e/runners: [cluster_cli/*/runners*, cluster_cli/commands/on_runner.py, cluster_cli/commands/runner_job.py]
 e2e/san: [san, san_target, mounts, cluster_cli/*/pacemaker/fenc*]

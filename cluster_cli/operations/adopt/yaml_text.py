@@ -1,37 +1,17 @@
 """Write a topology as YAML. A comment after each value names the configuration line that the value came from."""
 
-import json
-import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from cluster_cli.base.yaml_flow import format_flow, format_scalar
 from cluster_cli.operations.adopt.source import Sourced, strip_sources
 
 WIDTH = 110
-UNQUOTED = re.compile(r"[A-Za-z/~][A-Za-z0-9_./@+-]*|\d+(\.\d+){3}(/\d+)?|\d+(ms|s|m|h|d)")
-RESERVED_WORDS = {"true", "false", "yes", "no", "on", "off", "null", "y", "n", "~"}
 
 
 def to_yaml(document: Mapping[str, Any]) -> str:
     """Return a topology as YAML."""
     return "\n".join(line for key, value in document.items() for line in entry_lines(key, value, "")) + "\n"
-
-
-def format_scalar(value: Any) -> str:
-    """Return a number, a boolean or a string in YAML syntax."""
-    if not isinstance(value, str):
-        return json.dumps(value)
-    is_plain = UNQUOTED.fullmatch(value) and value.lower() not in RESERVED_WORDS
-    return value if is_plain else json.dumps(value, ensure_ascii=False)
-
-
-def format_flow(value: Any) -> str:
-    """Return a value in YAML's flow style, on one line."""
-    if isinstance(value, dict):
-        return "{" + ", ".join(f"{format_scalar(key)}: {format_flow(child)}" for key, child in value.items()) + "}"
-    return (
-        "[" + ", ".join(map(format_flow, value)) + "]" if isinstance(value, list | tuple) else format_scalar(value)
-    )
 
 
 def has_comment(value: Any) -> bool:

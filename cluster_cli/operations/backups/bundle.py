@@ -18,6 +18,8 @@ from pathlib import Path
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.files import replace, sync_directory
 from cluster_cli.base.paths import private_directory
+from cluster_cli.operations.backups.design_files import design_contents, is_beside_design, real
+from cluster_cli.render.designs import merged_file
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.security.secrets.vault import VaultKey
@@ -129,13 +131,15 @@ def read_bundle(data: bytes, where: str) -> Bundle:
         raise ClusterError(message, where=where, why=str(error), hint=hint) from None
 
 
-def collect_bundle(workspace: Workspace) -> Bundle:
-    """Return the cluster's files on this machine. Raises ClusterError if they are too large."""
+def own_contents(workspace: Workspace) -> dict[str, bytes]:
+    """Return the topology and its files, by relative path. Raises ClusterError if they are too large."""
     paths, folder = workspace.paths, workspace.paths.topology.parent
     referenced = [
         path for path in (*files_inside(workspace.topology, paths.topology), paths.grants) if path.is_file()
     ]
     contents = {os.path.relpath(path, folder): path.read_bytes() for path in [paths.topology, *referenced]}
+    if workspace.topology.extends:
+        contents |= design_contents(paths.topology, referenced_files(workspace.topology, paths.topology))
     if (total_bytes := sum(map(len, contents.values()))) > MAX_BYTES:
         raise ClusterError(
             "the files that the topology refers to are too large for a backup",
@@ -143,6 +147,12 @@ def collect_bundle(workspace: Workspace) -> Bundle:
             why=f"their total size is {total_bytes >> 20} MB, but the maximum is {MAX_BYTES >> 20} MB",
             hint="copy large websites to the nodes in another way, and remove `site` from the topology",
         )
+    return contents
+
+
+def collect_bundle(workspace: Workspace) -> Bundle:
+    """Return the cluster's files on this machine. Raises ClusterError if they are too large."""
+    paths, contents = workspace.paths, own_contents(workspace)
     key = VaultKey.for_cluster(paths.name)
     needs_key = key.is_managed or has_encrypted_content(contents)
     return Bundle(
@@ -189,7 +199,13 @@ def files_inside(topology: Topology, path: Path) -> Iterator[Path]:
 
 def files_outside(topology: Topology, path: Path) -> list[str]:
     """Return the referenced files that are outside the topology's directory. They are not backed up."""
-    return [str(referenced) for referenced in referenced_files(topology, path) if is_outside(referenced, path)]
+    outside = [referenced for referenced in referenced_files(topology, path) if is_outside(referenced, path)]
+    if topology.extends:
+        merged = merged_file(path)
+        used = (file for file in playbook_files(topology, path) if is_beside_design(file, merged.designs))
+        stored = {*merged.files, *map(real, used)}
+        outside = [referenced for referenced in outside if real(referenced) not in stored]
+    return list(map(str, outside))
 
 
 def files_not_stored(topology: Topology, path: Path) -> Iterator[tuple[str, str]]:

@@ -7,12 +7,12 @@ from pathlib import Path
 
 from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.operations.adopt.yaml_text import format_flow
+from cluster_cli.base.yaml_flow import format_flow
 from cluster_cli.operations.machine_lists.notes import tell_note
 from cluster_cli.operations.machine_lists.read import read_machine_list
 from cluster_cli.operations.machine_lists.topology import node_entry, with_addresses
 from cluster_cli.operations.rolling.changes import Options, Result, write_and_apply
-from cluster_cli.operations.topology_change import Refusal, TopologyChange, prepare_change
+from cluster_cli.operations.topology_change import Refusal, TopologyChange, prepare_change, whole_text
 from cluster_cli.render.node_edits.adding import MACHINE_SSH_SETTINGS, add
 from cluster_cli.render.node_edits.references import find_references
 from cluster_cli.render.workspace import Workspace
@@ -71,7 +71,7 @@ def add_named_nodes(workspace: Workspace, request: Addition) -> TopologyChange:
     edit = partial(add_entries, entries, like, at_end=has_auto_addresses and not request.address)
     hint = "use --address for an existing machine, or correct the problems listed above"
     changed = prepare_change(workspace, nodes, edit, Refusal(f"{' and '.join(nodes)} cannot be added", hint))
-    for reference in find_references(changed.old, like or ""):
+    for reference in find_references(whole_text(workspace), like or ""):
         if reference.path[-1] == "node":
             entry = ".".join(map(str, reference.path[:-1]))
             tell(f"the topology entry {entry} refers to {like}, and was not copied")

@@ -15,6 +15,7 @@ from cluster_cli.base.files import replace
 from cluster_cli.base.keys import password
 from cluster_cli.base.paths import ClusterPaths, private_directory
 from cluster_cli.operations.backups.bundle import referenced_files
+from cluster_cli.render.designs import COPY_VARIABLE, merged_file
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.history import rundir
 from cluster_cli.security.secrets.store import Secrets
@@ -22,18 +23,10 @@ from cluster_cli.security.secrets.vault import KEY_FILE_ENV, VaultKey
 from cluster_cli.topology.files import resolve_path, ssh_settings
 
 JOB_FILE = "runner-job.json"  # in the state directory: the job whose end this machine has not seen yet
-LOCAL_STATE = ("lock", "lock.owner.json", "tuning.lock", "kubeconfig", JOB_FILE)
+LOCAL_STATE = ("lock", "lock.owner.json", "tuning.lock", "twin.lock", "kubeconfig", JOB_FILE)
 PASSED_VARIABLES = (
-    *(
-        "CLUSTER_TOPOLOGY",
-        "CLUSTER_DESIGNS_FROM",
-        "CLUSTER_ACCELERATE",
-        "COLORTERM",
-        "COLUMNS",
-        "NO_COLOR",
-        "TERM",
-        "TZ",
-    ),
+    *("CLUSTER_TOPOLOGY", "CLUSTER_ACCELERATE", "COLORTERM", "COLUMNS", "NO_COLOR", "TERM", "TZ"),
+    COPY_VARIABLE,
 )
 PRIVATE = Path("/run/job")  # in the sandbox
 JOURNALS_PER_VERB = 3  # enough to estimate how long the stages take
@@ -92,7 +85,8 @@ class Job:
 def own_files(workspace: Workspace) -> list[Path]:
     """Return the topology, and the files that it refers to."""
     paths, files = workspace.paths, []
-    for path in (paths.topology, paths.grants, *referenced_files(workspace.topology, paths.topology)):
+    designs = merged_file(paths.topology).designs if workspace.topology.extends else ()
+    for path in (paths.topology, *designs, paths.grants, *referenced_files(workspace.topology, paths.topology)):
         files += sorted(path.rglob("*")) if path.is_dir() else [path]
     return [file for file in files if file.is_file()]
 

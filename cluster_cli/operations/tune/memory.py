@@ -2,15 +2,11 @@
 
 import json
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from filelock import FileLock, Timeout
-
 from cluster_cli.base import files
-from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations.tune.proposal import Proposal
 
 FILE_NAME = "tuning.json"
@@ -55,19 +51,3 @@ class Memory:
         """Return why a proposal is not tried now; empty if it may be."""
         until, reason = self.paused.get(proposal.key, (0, ""))
         return f"it was tried before: {reason}; --force tries it again" if until > time.time() else ""
-
-
-@contextmanager
-def only_tuner(state: Path) -> Iterator[None]:
-    """Keep a second `tune --apply` out. The cluster's own lock is free while a change is watched."""
-    lock = FileLock(state / "tuning.lock")
-    try:
-        lock.acquire(timeout=0)
-    except Timeout:
-        raise ClusterError(
-            "another `cluster tune --apply` is running", hint="wait for it", code=Exit.LOCKED
-        ) from None
-    try:
-        yield
-    finally:
-        lock.release()

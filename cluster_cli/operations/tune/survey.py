@@ -8,13 +8,13 @@ from typing import Any, get_args
 
 from cluster_cli.base.durations import short_duration
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.operations.topology_change import whole_text
 from cluster_cli.operations.tune import balancers, caches, databases, servers, workers
 from cluster_cli.operations.tune.editing import prepare_values
 from cluster_cli.operations.tune.measurements import Measurements
 from cluster_cli.operations.tune.peaks import read_peaks
 from cluster_cli.operations.tune.proposal import Finding, Kind, Note, Proposal
 from cluster_cli.operations.upgrade.unapplied import applied_at
-from cluster_cli.render.load import read_text
 from cluster_cli.render.workspace import Workspace
 
 KINDS: tuple[Kind, ...] = get_args(Kind)  # in the order in which they are tried: failures first, machines last
@@ -60,7 +60,7 @@ def survey(workspace: Workspace, measured: Measurements, wanted: int, kinds: Seq
     for rule in (databases, caches, balancers, workers):
         found += rule.findings(measured)
     if not kinds or "servers" in kinds:
-        text = read_text(workspace.paths.topology).replace("\r\n", "\n")
+        text = whole_text(workspace)
         found += servers.findings(measured, text, partial(read_peaks, workspace))
     selected = (item for item in found if isinstance(item, Proposal) and (not kinds or item.kind in kinds))
     proposals = sorted((checked(workspace, item) for item in selected), key=lambda item: KINDS.index(item.kind))

@@ -8,13 +8,14 @@ from pathlib import Path
 from cluster_cli.base.caller import tell
 from cluster_cli.base.durations import short_duration
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.topology_file import read_text
 from cluster_cli.operations.nodes_in_use import were_removed_earlier
 from cluster_cli.operations.rolling.adding import Addition, add_nodes
 from cluster_cli.operations.rolling.changes import Options, Result, apply_topology, report_diff
 from cluster_cli.operations.rolling.removal import Removal, remove_nodes
 from cluster_cli.operations.status.changes import NUMBER
 from cluster_cli.operations.status.gather import gather
-from cluster_cli.operations.topology_change import TopologyChange
+from cluster_cli.operations.topology_change import TopologyChange, whole_text
 from cluster_cli.operations.tune.editing import prepare_values
 from cluster_cli.operations.tune.measurements import Measurements, measure
 from cluster_cli.operations.tune.memory import FILE_NAME, Memory
@@ -22,7 +23,6 @@ from cluster_cli.operations.tune.proposal import Proposal
 from cluster_cli.operations.tune.running_limit import set_running_limit
 from cluster_cli.operations.tune.servers import only_serves_web
 from cluster_cli.operations.tune.verdict import Verdict, judge
-from cluster_cli.render.load import read_text
 from cluster_cli.render.workspace import Workspace
 
 LOOK_SECONDS = 60  # failures are looked for this often
@@ -88,7 +88,7 @@ class Trial:
             self.remember(name | {"remove": proposal.add[0]})
             return self.add(*proposal.add)
         if node := proposal.remove:
-            text = read_text(workspace.paths.topology).replace("\r\n", "\n")
+            text = whole_text(workspace)
             key, web = next(entry for entry in workspace.topology.web.items() if node in entry[1].nodes)
             models = [other for other in web.nodes if other != node and only_serves_web(text, other, key)]
             self.remember(name | {"add": node, "like": models[-1]})

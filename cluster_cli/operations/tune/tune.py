@@ -9,9 +9,10 @@ from typing import Any
 from cluster_cli.base.caller import ask_consent, tell
 from cluster_cli.base.durations import short_duration
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.locks import exclusively
 from cluster_cli.operations.rolling.changes import Options
 from cluster_cli.operations.tune.measurements import Measurements, measure
-from cluster_cli.operations.tune.memory import Memory, only_tuner
+from cluster_cli.operations.tune.memory import Memory
 from cluster_cli.operations.tune.proposal import Proposal
 from cluster_cli.operations.tune.survey import (
     MIN_SAMPLES,
@@ -50,7 +51,7 @@ def tune(request: TuneRequest) -> dict[str, Any]:
     if not request.applying:
         found = look(request, request.over)
         return document(workspace, found, Memory.load(workspace.paths.state), [])
-    with only_tuner(workspace.paths.state):
+    with exclusively(workspace.paths.state / "tuning.lock", "another `cluster tune --apply` is running"):
         trial = Trial(
             Options(cluster=request.cluster, debug=request.debug),
             Memory.load(workspace.paths.state),

@@ -55,9 +55,11 @@ class Lab:
         topology_path: str,
         image: str | None = None,
         bundle: Path | None = None,
+        *,
+        closed: bool = False,
     ) -> None:
         self.name, self.engine, self.subnets, self.topology_path = name, engine, subnets, topology_path
-        self.base_image, self.bundle = image, bundle
+        self.base_image, self.bundle, self.closed = image, bundle, closed
         self._images: dict[str, str] = {}  # the images known to exist, by the reference of their recipe
         self._guest_images: dict[str, str] = {}  # the same for guests
         self._is_guest: dict[str, bool] = {}  # by node, from the last listing of the containers
@@ -373,7 +375,7 @@ class Lab:
             )
             containers = self._remove(containers, list(containers))
         network.remove_networks(self.engine, self.name)
-        created = network.create_networks(self.engine, self.name, self.subnets)
+        created = network.create_networks(self.engine, self.name, self.subnets, closed=self.closed)
         return {purpose: bridge.name for purpose, bridge in created.items()}, containers
 
     def _recipes(self, nodes: Sequence[LabNode]) -> dict[str, Recipe]:

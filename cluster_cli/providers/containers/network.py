@@ -38,7 +38,9 @@ def network_purpose(lab: str, bridge: str) -> str:
     return bridge.removeprefix(f"cluster-{lab}-").rpartition("-")[0] or MAIN_NETWORK
 
 
-def create_networks(engine: Engine, lab: str, subnets: Mapping[str, IPv4Network]) -> dict[str, Bridge]:
+def create_networks(
+    engine: Engine, lab: str, subnets: Mapping[str, IPv4Network], *, closed: bool = False
+) -> dict[str, Bridge]:
     """Create the lab's networks. Raises ClusterError if a subnet overlaps with one that this machine uses.
 
     Each network gets a new name with a random suffix. If a name were reused, podman 4 would still consider the
@@ -52,14 +54,16 @@ def create_networks(engine: Engine, lab: str, subnets: Mapping[str, IPv4Network]
             }
         for subnet in subnets.values():
             refuse_overlap(subnet, used_subnets)
-        return {purpose: _create(engine, lab, purpose, subnet) for purpose, subnet in subnets.items()}
+        return {
+            purpose: _create(engine, lab, purpose, subnet, closed=closed) for purpose, subnet in subnets.items()
+        }
 
 
-def _create(engine: Engine, lab: str, purpose: str, subnet: IPv4Network) -> Bridge:
-    """Create a network. Only the main network has internet access, which the nodes need for package mirrors."""
+def _create(engine: Engine, lab: str, purpose: str, subnet: IPv4Network, *, closed: bool) -> Bridge:
+    """Create a network. Only the main network of an open lab has a route out, for the package mirrors."""
     parts = ["cluster", lab, *([] if purpose == MAIN_NETWORK else [purpose]), secrets.token_hex(2)]
     bridge = Bridge("-".join(parts), (str(subnet),))
-    internal_flags = [] if purpose == MAIN_NETWORK else ["--internal"]
+    internal_flags = [] if purpose == MAIN_NETWORK and not closed else ["--internal"]
     flags = ["--subnet", str(subnet), "--label", f"{LAB_LABEL}={lab}", *internal_flags]
     engine.run("network", "create", *flags, bridge.name)
     return bridge

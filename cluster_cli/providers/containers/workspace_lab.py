@@ -34,6 +34,7 @@ def open_lab(workspace: Workspace) -> Lab:
         str(workspace.paths.topology),
         topology.lab.image,
         resolve_path(workspace.paths.topology, topology.system.bundle) if topology.system.bundle else None,
+        closed=topology.lab.closed,
     )
 
 

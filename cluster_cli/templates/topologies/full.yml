@@ -2,6 +2,7 @@
 # Settings that need something else (real machines, your software, external servers) are commented out.
 # For existing machines, set `provider: existing`, your subnet, and an address for each node.
 name: {name} # lower-case letters, digits and "-"; also the domain of the nodes: {name}.internal
+# extends: ../design.yml # a shared topology, from which this one inherits all that it does not set
 provider: podman # or `docker`; use `existing` for machines that you already have; see also `libvirt` below
 
 network:
@@ -34,6 +35,7 @@ network:
 lab: # only for podman and docker
   release: trixie # Debian 13; default: bookworm, which is Debian 12
   # image: registry.example.com/debian:13 # a base image to use instead of `release`; default: built from packages
+  # closed: true # the nodes have no route out, and so need `system.bundle`
   # distance: {round_trip: 20ms, loss: 0.5} # simulated delay and packet loss (in percent) between sites
 # A lab node can use a different Debian release, if it needs software from that release. For example:
 # nodes: {db1: {release: sid}}

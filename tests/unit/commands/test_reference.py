@@ -47,7 +47,7 @@ def test_a_section_of_the_template_is_an_example() -> None:
 
 
 def test_the_examples_are_one_valid_topology() -> None:
-    text = "\n".join(example for name, example in EXAMPLES.items() if name != "lab")
+    text = "\n".join(example for name, example in EXAMPLES.items() if name not in ("lab", "extends"))
     assert parse(text).name == "shop"
     assert parse(f"name: shop\nprovider: podman\nnodes: {{a: {{}}}}\n{EXAMPLES['lab']}\n").lab.image
 

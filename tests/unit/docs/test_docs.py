@@ -154,7 +154,7 @@ def test_the_checks_above_can_fail() -> None:
 def test_topologies_shown_are_valid(path: Path) -> None:
     for block in blocks(path, "yaml"):
         document = yaml.safe_load(block)
-        if isinstance(document, dict) and {"name", "nodes"} <= document.keys():
+        if isinstance(document, dict) and {"name", "nodes"} <= document.keys() and "extends" not in document:
             assert parse(block, path).name == document["name"]
 
 

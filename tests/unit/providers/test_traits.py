@@ -21,6 +21,7 @@ ASKS_FOR_A_NAME = re.compile(rf"""\bis_lab\b|topology\.provider\b(?!}})|["']({NA
 NOT_A_PROVIDER = (
     "KNOWN_CONTAINER_TYPES",  # Ansible's names for the types of virtualisation
     "DOCKER_UNIT",  # a service on the user's machines
+    "EXTRAS",  # the optional dependencies of this program
     *(f'    "{traits.section}": "' for traits in PROVIDERS.values()),  # the examples in the reference
 )
 

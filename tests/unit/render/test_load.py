@@ -5,7 +5,8 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.render.load import MAX_BYTES, TopologyError, find_topology, load, parse
+from cluster_cli.base.topology_file import MAX_BYTES
+from cluster_cli.render.load import TopologyError, find_topology, load, parse
 from tests.paths import ROOT
 
 SMALL = "name: shop\nprovider: podman\nnodes: {web1: {}}\n"

@@ -1,6 +1,6 @@
 """Ranges and other notations for several nodes are expanded."""
 
-from cluster_cli.topology.shorthand import read_expanded
+from cluster_cli.topology.shorthand import read_expanded, with_defaults
 from cluster_cli.topology.syntax import Position
 
 TEXT = """\
@@ -17,6 +17,7 @@ system: {packages: ["a[1:3]"]}
 
 def test_ranges_defaults_and_anchors_are_expanded() -> None:
     tree, problems = read_expanded(TEXT)
+    tree = with_defaults(tree)
     expanded = tree.plain
     assert problems == []
     assert "x-anchors" not in expanded
@@ -32,7 +33,7 @@ def test_ranges_defaults_and_anchors_are_expanded() -> None:
 
 
 def test_positions_refer_to_the_original_file() -> None:
-    tree, _ = read_expanded(TEXT)
+    tree = with_defaults(read_expanded(TEXT)[0])
     assert tree.position(("nodes", "db3", "address")) == Position(4, 21)
     assert tree.position(("nodes", "db3", "weight")) == Position(2, 17)
     assert tree.position(("databases", "shop", "nodes", 2)) == Position(7, 18)

@@ -62,7 +62,7 @@ def replaced(monkeypatch: pytest.MonkeyPatch) -> None:
     bridge = network.Bridge("net", (str(SUBNET),))
     monkeypatch.setattr(network, "find_networks", lambda *_: {"cluster": bridge})
     monkeypatch.setattr(network, "remove_networks", lambda *_: [])
-    monkeypatch.setattr(network, "create_networks", lambda *_: {"cluster": bridge})
+    monkeypatch.setattr(network, "create_networks", lambda *_, **__: {"cluster": bridge})
 
 
 def up(engine: Engine, topology: Path, subnet: IPv4Network = SUBNET, *, may_delete: bool = False) -> None:

@@ -1,0 +1,1 @@
+"""Work on all the clusters that a fleet file lists: `cluster fleet`."""

@@ -1,0 +1,1 @@
+"""Try a change on a lab twin of a cluster: `cluster rehearse`."""

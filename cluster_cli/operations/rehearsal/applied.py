@@ -1,0 +1,77 @@
+"""Keep the files that a cluster last got, which are where a rehearsal starts."""
+
+import io
+import os
+import tarfile
+from collections.abc import Mapping
+from pathlib import Path
+
+from cluster_cli.base import files
+from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.topology_file import FILE_NAME
+from cluster_cli.operations.backups.bundle import own_contents
+from cluster_cli.render.workspace import Workspace, short_path
+from cluster_cli.topology.files import STATE_FOLDER, certificate_files, resolve_path
+
+ARCHIVE = "applied.tar"
+Contents = Mapping[str, bytes]
+
+
+def present_files(workspace: Workspace) -> Contents:
+    """Return the topology and its files, without secrets. Raises ClusterError if they are too large."""
+    paths = workspace.paths
+    keys = (
+        resolve_path(paths.topology, name)
+        for path, name in certificate_files(workspace.topology)
+        if path[-1] == "key"
+    )
+    private = {key.read_bytes() for key in keys}
+    left_out = (paths.grants.name, paths.secrets.name, STATE_FOLDER)
+    contents = own_contents(workspace)
+    topology = contents.pop(paths.topology.name)
+    kept = {
+        name: data
+        for name, data in contents.items()
+        if Path(name).parts[0] not in left_out and data not in private
+    }
+    return kept | {FILE_NAME: topology}
+
+
+def store_applied(workspace: Workspace) -> None:
+    """Store the present files as those that the cluster has."""
+    try:
+        contents = present_files(workspace)
+    except (ClusterError, OSError):  # `rehearse` says why
+        (workspace.paths.state / ARCHIVE).unlink(missing_ok=True)
+        return
+    buffer = io.BytesIO()
+    with tarfile.open(fileobj=buffer, mode="w") as archive:
+        for name, data in contents.items():
+            info = tarfile.TarInfo(name)
+            info.size = len(data)
+            archive.addfile(info, io.BytesIO(data))
+    files.replace(workspace.paths.state / ARCHIVE, buffer.getvalue())
+
+
+def applied_files(workspace: Workspace) -> Contents:
+    """Return the files that the cluster last got. Raises ClusterError if this machine does not have them."""
+    try:
+        with tarfile.open(workspace.paths.state / ARCHIVE) as archive:
+            return {info.name: file.read() for info in archive if (file := archive.extractfile(info))}
+    except (OSError, tarfile.TarError) as error:
+        raise ClusterError(
+            "this control machine does not know which topology the cluster last got",
+            why="no `cluster up` has stored it" if isinstance(error, FileNotFoundError) else str(error),
+            hint=f"name a copy of the old topology: cluster rehearse {short_path(workspace)} --before PATH",
+            code=Exit.USAGE,
+        ) from None
+
+
+def unpack(contents: Contents, folder: Path, *, replacing: Contents) -> None:
+    """Write files into a directory, after deleting those of the version before."""
+    for name in replacing:
+        (folder / name).unlink(missing_ok=True)
+    for name, data in contents.items():
+        if os.path.commonpath([folder, os.path.normpath(folder / name)]) == str(folder):
+            (folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (folder / name).write_bytes(data)

@@ -1,0 +1,179 @@
+"""Derive the topologies of a twin from the old and the new topology of a cluster."""
+
+import json
+import zlib
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from functools import reduce
+from ipaddress import IPv4Address, IPv4Network
+from pathlib import Path
+from typing import Any
+
+from cluster_cli.base.counts import count
+from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.operations.rehearsal.omissions import Values, delete, omit
+from cluster_cli.providers.traits import CONTAINER_ENGINES
+from cluster_cli.render.designs import read_merged
+from cluster_cli.render.load import TopologyError
+from cluster_cli.render.node_edits.removing import remove
+from cluster_cli.render.overrides import yaml_lines
+from cluster_cli.render.workspace import Workspace
+from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
+from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet
+from cluster_cli.topology.merging import from_file
+from cluster_cli.topology.model import Topology
+from cluster_cli.topology.references import node_references
+from cluster_cli.topology.walks import backends, networks
+
+KEPT_NODES, FIRST_HOST, MAX_ROUNDS = 3, 11, 20
+# The sections and fields whose nodes are alike, and neither vote nor hold data.
+LARGE_GROUPS = {"web", "applications", "playbooks", "backends", "partitions", "workers", "nodemanagers", "mount"}
+
+
+def twin_name(cluster: str) -> str:
+    """Return the name of a cluster's twin. It is always the same, so that a killed rehearsal's lab is found."""
+    return f"twin-{zlib.crc32(cluster.encode()):08x}"
+
+
+def surplus_nodes(versions: Sequence[Topology]) -> list[str]:
+    """Return the nodes beyond the first few of each large group. A node that the change singles out stays."""
+    places: dict[str, list[object]] = defaultdict(list)
+    fixed = set()
+    for number, topology in enumerate(versions):
+        for name, node in topology.nodes.items():
+            places[name].append((number, node.site, node.weight, node.drained, node.release))
+        for path, name in node_references(topology):
+            places[name].append((number, *(step for step in path if isinstance(step, str))))
+            if not LARGE_GROUPS.intersection(path):
+                fixed.add(name)
+    groups = defaultdict(list)
+    for name in (name for name in places if name not in fixed):
+        groups[tuple(places[name])].append(name)
+    return [name for names in groups.values() for name in names[KEPT_NODES:]]
+
+
+def subnets_of(topology: Topology) -> list[IPv4Network]:
+    """Return the subnets of all networks of a cluster."""
+    return list(filter(None, (cluster_subnet(topology), *(network.subnet for _, network in networks(topology)))))
+
+
+def addresses_in(value: Any) -> Iterator[IPv4Address]:
+    """Yield the addresses in a part of a dumped topology, such as virtual IPs."""
+    if isinstance(value, IPv4Address):
+        yield value
+    for child in value.values() if isinstance(value, dict) else value if isinstance(value, tuple | list) else ():
+        yield from addresses_in(child)
+
+
+def addresses_of(topology: Topology, surplus: Sequence[str]) -> Iterator[str]:
+    """Yield the addresses in the cluster's networks that a twin needs."""
+    yield from (str(address) for name, address in cluster_addresses(topology).items() if name not in surplus)
+    others = addresses_in(topology.model_dump(exclude={"nodes", "node_defaults", "network", "networks"}))
+    yield from (str(address) for address in others if any(address in subnet for subnet in subnets_of(topology)))
+
+
+def replaced(value: Any, table: dict[str, str]) -> Any:
+    """Return plain values with each text that `table` has replaced. Addresses within longer texts stay."""
+    if isinstance(value, dict):
+        return {key: replaced(child, table) for key, child in value.items()}
+    if isinstance(value, list):
+        return [replaced(child, table) for child in value]
+    return table.get(value, value) if isinstance(value, str) else value
+
+
+@dataclass
+class Twin:
+    """Writes the twin's topology for each version. A node has the same address in both.
+
+    Attributes:
+        original: The cluster's topology file.
+        path: The twin's topology file.
+        lacks: What the twin does not reproduce.
+    """
+
+    original: Path
+    path: Path
+    subnet: IPv4Network
+    versions: Sequence[Topology]
+    lacks: list[str] = field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        self.surplus = surplus_nodes(self.versions)
+        addresses = list(
+            dict.fromkeys(it for version in self.versions for it in addresses_of(version, self.surplus))
+        )
+        subnets = [subnet for version in self.versions for subnet in subnets_of(version)]
+        if len(addresses) + FIRST_HOST >= self.subnet.num_addresses or any(map(self.subnet.overlaps, subnets)):
+            message = f"the subnet {self.subnet} is too small for the twin, or is one of the cluster's"
+            raise ClusterError(message, hint="choose another with --subnet", code=Exit.USAGE)
+        self.table = {address: str(self.subnet[FIRST_HOST + index]) for index, address in enumerate(addresses)}
+        self.table |= dict.fromkeys(map(str, subnets), str(self.subnet))
+        self.note("the data, and the number and the work of real clients")
+        if self.surplus:
+            self.note(f"{count(len(self.surplus), 'node')} of large groups: {', '.join(self.surplus)}")
+
+    def note(self, *texts: str) -> None:
+        """Record what the twin lacks."""
+        self.lacks += [text for text in texts if text not in self.lacks]
+
+    def write(self, topology: Topology, bundle: str) -> Workspace:
+        """Replace the cluster's topology at `path`, where its files have been unpacked, with the twin's."""
+        values = self.smaller(self.read_values(), topology)
+        self.note(*omit(values, self.path))
+        for path, _, backend in backends(topology):
+            outside = [name for name, server in backend.servers.items() if server.address]
+            self.note(
+                *(f"the server {name} of backend {path[-1]}, which is outside the cluster" for name in outside)
+            )
+        values = replaced(values, self.table)
+        for name, address in cluster_addresses(topology).items():
+            if name in values["nodes"]:
+                values["nodes"][name]["address"] = self.table[str(address)]
+        system = values.setdefault("system", {})
+        release = system.pop("release", None) or topology.lab.release
+        system["bundle"] = bundle
+        provider = values["provider"] if topology.traits.on_this_machine else CONTAINER_ENGINES[0]
+        values |= {"name": twin_name(topology.name), "provider": provider, "network": {"subnet": str(self.subnet)}}
+        values["lab"] = values.get("lab", {}) | {"release": release, "closed": True}
+        return self.write_valid(values)
+
+    def read_values(self) -> Values:
+        """Return the merged topology. A file that was not unpacked, being elsewhere, is used where it is."""
+
+        def move_path(name: str) -> str:
+            elsewhere = self.original.parent / name
+            return str(elsewhere) if not (self.path.parent / name).exists() and elsewhere.exists() else name
+
+        tree = read_merged(self.path.read_text(encoding="utf-8-sig"), self.path).tree
+        values: Values = json.loads(json.dumps(from_file(tree, Topology, self.path, move_path).plain))
+        values.pop("extends", None)
+        return values
+
+    def smaller(self, values: Values, topology: Topology) -> Values:
+        """Return the values without the surplus nodes."""
+        text = reduce(remove, (node for node in self.surplus if node in topology.nodes), as_text(values))
+        return dict(json.loads(json.dumps(read_merged(text, self.path).tree.plain)))
+
+    def write_valid(self, values: Values) -> Workspace:
+        """Write the topology, without the fields that a lab cannot have. Raises ClusterError if that fails."""
+        for _ in range(MAX_ROUNDS):
+            self.path.write_text(as_text(values), encoding="utf-8")
+            try:
+                refuse_missing_secrets(workspace := Workspace.open(self.path))
+            except TopologyError as error:
+                problem = error.problems[0][1]
+                if problem.path[:1] in ((), ("nodes",), ("lab",), ("system",)) or not (
+                    path := delete(values, problem.path)
+                ):
+                    break
+                self.note(f"{'.'.join(map(str, path))}: {problem.message}")
+            else:
+                return workspace
+        hint = "try the change on a canary instead: cluster fleet up"
+        raise ClusterError("no lab can be a twin of this cluster", why=str(problem), hint=hint, code=Exit.USAGE)
+
+
+def as_text(values: Values) -> str:
+    """Return a topology as YAML."""
+    return "".join(f"{line}\n" for line in yaml_lines(values))
