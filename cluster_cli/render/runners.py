@@ -15,8 +15,6 @@ def check_runners(topology: Topology) -> Iterator[Problem]:
         message = f"runners cannot create nodes, as the provider `{topology.provider}` does"
         yield Problem(("runners",), message, "remove `runners`, or use `provider: existing`")
         return
-    if topology.system.bundle:
-        yield Problem(("runners",), "runners cannot install from a bundle", "remove `runners` or `system.bundle`")
     if keyless := [name for name, node in topology.nodes.items() if not ssh_settings(topology, node).key]:
         message = f"runners cannot use your SSH agent, and {keyless[0]} has no key file"
         yield Problem(("runners",), message, "set `ssh.key` to a private key without a passphrase")
