@@ -5,7 +5,14 @@ from typing import Any
 
 import click
 
-from cluster_cli.commands.options import LazyChoice, cluster_argument, output_option, plain_option, yes_option
+from cluster_cli.commands.options import (
+    LazyChoice,
+    cluster_argument,
+    is_on_command_line,
+    output_option,
+    plain_option,
+    yes_option,
+)
 
 
 def kind_names() -> tuple[str, ...]:
@@ -79,6 +86,9 @@ def command(context: click.Context, /, output: str, **options: Any) -> None:
     """
     from cluster_cli.operations.tune.tune import TuneRequest, tune
 
+    for option in context.command.params if not options["applying"] else ():
+        if option.name in ("watch", "force", "yes") and is_on_command_line(context, option):
+            raise click.UsageError(f"--{option.name} has no effect without --apply")
     document = tune(TuneRequest(**options, debug=context.obj.debug))
     if output == "json":
         click.echo(json.dumps(document, indent=1))

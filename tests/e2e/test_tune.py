@@ -55,7 +55,7 @@ def lab(tmp_path_factory):
 
 
 def tune(lab, *options):
-    periods = ("--over", f"{PERIOD}s", "--watch", f"{PERIOD}s")
+    periods = ("--over", f"{PERIOD}s", *(("--watch", f"{PERIOD}s") if "--apply" in options else ()))
     done = cluster("tune", lab.folder, *periods, "-o", "json", *options, timeout=1200)
     assert done.code == 0, done
     print(done.out)

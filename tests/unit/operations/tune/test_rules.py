@@ -7,6 +7,7 @@ from collections import defaultdict
 import pytest
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.commands.main import main
 from cluster_cli.operations.forecast.history import BLOCKS_PER_DAY
 from cluster_cli.operations.tune import servers
 from cluster_cli.operations.tune.editing import prepare_values
@@ -220,3 +221,10 @@ def test_a_pause_is_stored_and_ends(tmp_path, monkeypatch):
     later = time.time() + 8 * 86400
     monkeypatch.setattr(time, "time", lambda: later)
     assert not Memory.load(tmp_path).pause_reason(proposal)
+
+
+@pytest.mark.parametrize("option", ["--watch=5m", "--force", "--yes"])
+def test_an_option_of_apply_is_not_dropped_silently(open_cluster, capsys, option):
+    with pytest.raises(SystemExit, match="2"):
+        main(["tune", str(open_cluster().paths.topology), option])
+    assert "has no effect without --apply" in capsys.readouterr().err
