@@ -19,6 +19,7 @@ The tests read the results of COLLECT from the fixture `observed`, and those of 
 import os
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -191,21 +192,22 @@ def inventory(pytestconfig: pytest.Config) -> Inventory:
 @pytest.fixture
 def observed_on(request: pytest.FixtureRequest):  # noqa: ANN201
     """Return a function that returns the results of this module's COLLECT on a node."""
-    role = role_of(request.path)
-
-    def results_on(name: str) -> Mapping[str, Outcome]:
-        results = request.config.cluster_observed.get(name, {})  # type: ignore[attr-defined]
-        if results and {outcome.rc for outcome in results.values()} == {UNREACHABLE_CODE}:
-            pytest.fail(f"{name} did not answer the checks: {next(iter(results.values())).stderr}", pytrace=False)
-        return {key.split("/", 1)[1]: value for key, value in results.items() if key.startswith(f"{role}/")}
-
-    return results_on
+    return partial(results_on, request)
 
 
 @pytest.fixture
-def observed(node: Host, observed_on) -> Mapping[str, Outcome]:  # noqa: ANN001
+def observed(request: pytest.FixtureRequest, node: Host) -> Mapping[str, Outcome]:
     """Return the results of this module's COLLECT on this node."""
-    return observed_on(node.name)  # type: ignore[no-any-return]
+    return results_on(request, node.name)
+
+
+def results_on(request: pytest.FixtureRequest, name: str) -> Mapping[str, Outcome]:
+    """Return the results of a test's module on a node. Fail the test if the node did not answer."""
+    results = request.config.cluster_observed.get(name, {})  # type: ignore[attr-defined]
+    if results and all(outcome.rc == UNREACHABLE_CODE for outcome in results.values()):
+        pytest.fail(f"{name} did not answer the checks: {next(iter(results.values())).stderr}", pytrace=False)
+    prefix = f"{role_of(request.path)}/"
+    return {key.removeprefix(prefix): value for key, value in results.items() if key.startswith(prefix)}
 
 
 @pytest.fixture

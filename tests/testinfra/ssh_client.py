@@ -5,18 +5,23 @@ import subprocess
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from functools import lru_cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from threading import Lock
 from typing import Any
 
 from cluster_cli.nodes.ssh import argv
-from cluster_cli.security.access.ssh_authority import SshAuthority, Terms, new_keypair, sign
+from cluster_cli.security.access.ssh_authority import Kind, SshAuthority, Terms, new_keypair, public_key_line, sign
 from cluster_cli.security.secrets.store import Secrets
 
 CERTIFICATE = "ssh-ed25519-cert-v01@openssh.com"
 NODE_PRINCIPAL = "cluster-nodes"  # the principal in the certificates of nodes
 SHOW_LIMITS = "exec sh -lc 'umask; ulimit -Hc; echo $TMOUT'"
+# A test's login carries no secret, so it avoids the post-quantum key exchange, which is six times slower.
+QUICK_KEY_EXCHANGE = "KexAlgorithms=^curve25519-sha256"
 NEW_CONNECTION = (
+    QUICK_KEY_EXCHANGE,
     "ControlPath=none",
     "ControlMaster=no",
     "BatchMode=yes",
@@ -26,6 +31,7 @@ NEW_CONNECTION = (
 # Makes ssh offer only certificates and no plain keys, because the server allows only three attempts
 # (MaxAuthTries). The debug log of ssh shows whether the server accepts a certificate.
 CERTIFICATES_ONLY = f"PubkeyAcceptedAlgorithms={CERTIFICATE}"
+READING_SECRETS = Lock()
 # messages of ssh(1)
 OFFERED, ACCEPTED = "Offering public key", "Server accepts key"
 HOST_NAME, METHODS = "Server host certificate hostname", "Authentications that can continue"
@@ -71,10 +77,18 @@ class Login:
         return self.offered > 0 == self.accepted and "Permission denied (publickey)" in self.errors
 
 
-def authority_of(node: Any) -> SshAuthority:
-    """Return the SSH authorities of the node's cluster."""
-    cluster = node.vars["cluster_name"]
-    return SshAuthority(Secrets.open(Path(node.vars["cluster_secrets"]), cluster), cluster)
+def authority_key(node: Any, kind: Kind) -> str:
+    """Return the private key with which the node's cluster signs host or user certificates."""
+    path = Path(node.vars["cluster_secrets"])
+    with READING_SECRETS:
+        return authority_keys(path, node.vars["cluster_name"], path.read_bytes() if path.exists() else b"")[kind]
+
+
+@lru_cache(maxsize=1)
+def authority_keys(path: Path, cluster: str, _content: bytes) -> dict[Kind, str]:
+    """Return the signing keys. They are read once for each content of the file, because that can run sops."""
+    authority = SshAuthority(Secrets.open(path, cluster), cluster)
+    return {kind: authority.signing_key(kind) for kind in ("host", "user")}
 
 
 def log_in(
@@ -124,7 +138,7 @@ def log_in_to_node(node: Any) -> Login:
     ]
     with TemporaryDirectory() as folder:
         trusted = Path(folder) / "known_hosts"
-        trusted.write_text(f"@cert-authority * {authority_of(node).public_key('host')}\n")
+        trusted.write_text(f"@cert-authority * {public_key_line(authority_key(node, 'host'), '')}\n")
         options = (
             f"UserKnownHostsFile={trusted}",
             "GlobalKnownHostsFile=/dev/null",
@@ -141,11 +155,8 @@ def create_identity(node: Any, certificate: UserCertificate, path: Path) -> tupl
     addresses = frozenset({certificate.source} - {""})
     extensions = frozenset({"permit-pty"})
     terms = Terms("user", frozenset({certificate.principal}), certificate.life, addresses, extensions)
-    signed = (
-        sign(certificate.authority, public, terms, "verification", datetime.now(UTC))
-        if certificate.authority
-        else authority_of(node).certificate("", public, terms, "verification")
-    )
+    authority = certificate.authority or authority_key(node, "user")
+    signed = sign(authority, public, terms, "verification", datetime.now(UTC))
     path.touch(mode=0o600)
     path.write_text(private)
     Path(f"{path}-cert.pub").write_text(signed + "\n")

@@ -213,6 +213,10 @@ class SshAuthority:
             public_key_line(key, f"{self._cluster} {kind} authority") for key in self._keys(SSH_AUTHORITIES[kind])
         ]
 
+    def signing_key(self, kind: Kind) -> str:
+        """Return the private key of the CA that signs host or user certificates."""
+        return self._keys(SSH_AUTHORITIES[kind])[0]
+
     def operator_key(self) -> tuple[str, list[str]]:
         """Return the operator's private key, and the public keys that nodes accept.
 
@@ -226,7 +230,7 @@ class SshAuthority:
     ) -> str:
         """Return the certificate `current` if it is still up to date, otherwise a new one for `public_key`."""
         now = now or datetime.now(UTC)
-        ca_private_key = self._keys(SSH_AUTHORITIES[terms.kind])[0]
+        ca_private_key = self.signing_key(terms.kind)
         if is_current(current, public_key, public_key_line(ca_private_key, ""), terms, now, key_id):
             return current
         return sign(ca_private_key, public_key, terms, key_id, now)

@@ -116,8 +116,7 @@ def declared_listeners(node, config):
     topology = config.cluster_workspace.topology
     return {
         (listener.protocol, str(listener.address or "*"), port): listener
-        for listener in cluster_of(topology).listeners()
-        if listener.node == node.name
+        for listener in cluster_of(topology).listeners_by_node().get(node.name, ())
         for port in listener.ports
     }
 

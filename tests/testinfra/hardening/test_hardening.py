@@ -183,10 +183,9 @@ def test_redundant_nodes_update_at_different_times(pytestconfig, observed_on):
     if not topology.hardening.updates.enabled:
         pytest.skip("the topology disables automatic updates")
     for limit in limits(cluster_of(topology)):
+        settings = {node: systemd_settings(observed_on(node)) for node in limit.nodes}
         for node in limit.nodes:
-            others = [
-                name for name in limit.nodes - {node} if windows_overlap(observed_on(node), observed_on(name))
-            ]
+            others = [name for name in limit.nodes - {node} if windows_overlap(settings[node], settings[name])]
             assert len(others) < limit.max_concurrent, (
                 f"{node} and {', '.join(others)} may update at the same time"
             )
@@ -204,8 +203,7 @@ def systemd_settings(observed):
     return json.loads(observed["systemd"].stdout)
 
 
-def windows_overlap(one, other):
-    """Return whether the update windows of two nodes overlap."""
-    first, second = systemd_settings(one), systemd_settings(other)
+def windows_overlap(first, second):
+    """Return whether the update windows of two nodes overlap, given their settings of systemd."""
     gap = (first["next"] - second["next"]) % DAY
     return gap < second["limit"] or (DAY - gap) % DAY < first["limit"]

@@ -10,7 +10,7 @@ from cryptography.hazmat.primitives.serialization import load_ssh_public_identit
 # With the nodes' usual log level, ssh prints nothing if the server accepts the connection but does not respond.
 LOG_IN = (
     "ssh -n -o BatchMode=yes -o StrictHostKeyChecking=yes -o UserKnownHostsFile=/dev/null "
-    "-o ControlPath=none -o ConnectTimeout=10 -o LogLevel=INFO {} hostname"
+    f"-o {ssh_client.QUICK_KEY_EXCHANGE} -o ControlPath=none -o ConnectTimeout=10 -o LogLevel=INFO {{}} hostname"
 )
 
 
