@@ -17,6 +17,7 @@ from collections.abc import Mapping, Sequence
 from tests.runner.catalogue import all_groups, named_groups
 from tests.runner.files import fingerprint
 from tests.runner.group import Group, When
+from tests.runner.limits import known_limits
 from tests.runner.process import LOGS, Outcome
 from tests.runner.record import read_record
 from tests.runner.selection import has_passed, in_order, is_due
@@ -31,12 +32,14 @@ LeftOut = Mapping[str, Sequence[Group]]
 def due_groups() -> tuple[list[Group], LeftOut]:
     """Return the groups that `make test` runs if there is time, and the others by the reason."""
     record = read_record()
-    listed = [group for group in all_groups() if group.when is not When.NAMED]
+    limits = [group for group in all_groups() if group.name in known_limits()]
+    listed = [group for group in all_groups() if group.when is not When.NAMED and group not in limits]
     due = [group for group in listed if is_due(group, record.get(group.name), fingerprint(group))]
     others = [group for group in listed if group not in due]
     lacking = [group for group in due if not all(map(shutil.which, group.needs))]
     programs = sorted({name for group in lacking for name in group.needs})
     return [group for group in due if group not in lacking], {
+        "known limits": limits,
         f"they need {', '.join(programs)}": lacking,
         "unchanged since they passed": [group for group in others if group.name in record],
         "only `make test-all` starts them": [group for group in others if group.name not in record],

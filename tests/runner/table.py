@@ -9,6 +9,7 @@ from tests.conformance.examples import examples
 from tests.paths import ROOT
 from tests.runner.catalogue import all_groups
 from tests.runner.group import When
+from tests.runner.limits import known_limits
 from tests.runner.record import Pass, read_record
 
 PAGE = ROOT / "docs/reference/supported.md"
@@ -44,6 +45,14 @@ A drill is the same group with all its faults, and without the shortcuts that ma
 
 | Group | What it shows | Short form | Drill |
 |---|---|---|---|
+"""
+LIMITS = """
+## Known limits
+
+These groups do not pass.
+
+| Group | Reason |
+|---|---|
 """
 SOFTWARE = re.compile(r"^# Software: (.+)$", re.MULTILINE)  # in an example: what the system itself lacks
 DRILL_OF = {"e2e": "drill", "molecule": "drill-role"}
@@ -85,10 +94,15 @@ def other_rows(record: Mapping[str, Pass]) -> Iterator[str]:
             yield f"| `{name}` | {drill.about} | {short_cell} | {cell(record.get(drill.name))} |\n"
 
 
+def limit_rows(limits: Mapping[str, str]) -> Iterator[str]:
+    yield LIMITS if limits else ""
+    yield from (f"| `{name}` | {reason} |\n" for name, reason in limits.items())
+
+
 def page(record: Mapping[str, Pass]) -> str:
     return "".join(
         [INTRODUCTION, *system_rows(), SERVICES_HEAD, *service_rows(record), OTHERS, *other_rows(record)]
-    )
+    ) + "".join(limit_rows(known_limits()))
 
 
 def write_table() -> None:

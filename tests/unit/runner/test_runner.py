@@ -9,9 +9,11 @@ import pytest
 
 from tests.bench.figures import table
 from tests.runner import process
+from tests.runner.__main__ import due_groups
 from tests.runner.catalogue import CORE, all_groups, named_groups
 from tests.runner.files import checkout_files, declared_owners, files_of, own_files
 from tests.runner.group import Group, When
+from tests.runner.limits import known_limits
 from tests.runner.process import Outcome, run_group
 from tests.runner.record import Pass, read_record, updated, write_record
 from tests.runner.schedule import Schedule
@@ -157,6 +159,17 @@ def test_the_record_keeps_the_last_pass_beside_a_later_failure(tmp_path):
     assert read_record(tmp_path / "passed.json") == record
     assert "2027-01-01, `0123abcd`; **failed** on `4567abcd` |" in page(record)
     assert "`4567abcd`, **flaky** |" in page(record)
+
+
+def test_a_known_limit_is_in_the_table_and_make_test_leaves_it_out(monkeypatch):
+    assert known_limits().keys() <= {g.name for g in all_groups() if g.when in (When.CHANGED, When.DRILL)}
+    for module in ("table", "__main__"):
+        monkeypatch.setattr(f"tests.runner.{module}.known_limits", lambda: {"e2e/tls": "It is slow."})
+    monkeypatch.setattr("tests.runner.__main__.read_record", dict)
+    due, left_out = due_groups()
+    assert "e2e/tls" not in [g.name for g in due]
+    assert [g.name for g in left_out["known limits"]] == ["e2e/tls"]
+    assert "| `e2e/tls` | It is slow. |" in page({})
 
 
 def test_the_table_shows_the_record():
