@@ -1,24 +1,33 @@
-"""Define `cluster backup`, which makes and tests backups, dumps databases, and prints the recovery keys."""
+"""Define `cluster backup`, which lists, makes and tests backups, dumps databases, and prints the recovery keys."""
 
 import sys
+from copy import copy
 from pathlib import Path
 
 import click
 
+from cluster_cli.commands import backups
+from cluster_cli.commands.on_runner import with_runners
 from cluster_cli.commands.options import cluster_argument, cluster_option, output_option, plain_option
 
 
-@click.group(name="backup", short_help="Make or test a backup, or print the recovery keys.")
+@click.group(name="backup", short_help="Make, list and test backups; print the recovery keys.")
 def command() -> None:
-    """Make and test backups now, in addition to the scheduled ones. To list backups, use `cluster backups`.
+    """List backups, or make and test them now, in addition to the scheduled ones.
 
     \b
+    cluster backup list -C shop                list all backups
     cluster backup run -C shop                 back up all databases, caches, files, topology and secrets
     cluster backup run main -C shop            make an incremental backup of one database
     cluster backup verify main -C shop         check the repository, and restore the newest backup as a test
     cluster backup dump main --into . -C shop  write an SQL dump to a file on this machine
     cluster backup keys --print -C shop        print what you need for a restore if this machine is lost
     """
+
+
+list_backups = copy(with_runners("backups", backups.command))
+list_backups.short_help = "List backups, and show which passed a restore test."
+command.add_command(list_backups, "list")
 
 
 @command.command(short_help="Make a backup now.")
@@ -144,6 +153,8 @@ def dump(
     "--print", "confirmed", is_flag=True, help="Print the keys. Default: only say what would be printed."
 )
 @click.option(
+    "-w",
+    "--write",
     "--to",
     "target",
     type=click.Path(dir_okay=False, path_type=Path),

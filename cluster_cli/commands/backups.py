@@ -8,7 +8,7 @@ import click
 from cluster_cli.commands.options import cluster_option, output_option
 
 
-@click.command(short_help="List backups, and show which passed a restore test.")
+@click.command(short_help="List backups; short for `backup list`.")
 @click.argument("database", required=False)
 @cluster_option
 @output_option

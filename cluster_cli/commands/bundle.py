@@ -25,7 +25,13 @@ ARCHITECTURES = ("amd64", "arm64", "ppc64el", "riscv64", "s390x")
 @click.option(
     "--check", is_flag=True, help="Download nothing. Check that the bundle is intact and fits the topology."
 )
-@click.option("--replace", is_flag=True, help="Overwrite an existing bundle with one that has today's versions.")
+@click.option(
+    "--force",
+    "--replace",
+    "replace",
+    is_flag=True,
+    help="Overwrite an existing bundle with one that has today's versions.",
+)
 @click.option(
     "--architecture",
     metavar="NAME",

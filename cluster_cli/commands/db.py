@@ -10,9 +10,11 @@ from cluster_cli.commands.database_options import database_argument, operation_o
 from cluster_cli.commands.options import cluster_option, node_argument
 
 
-@click.group(name="db", short_help="Open an SQL shell, block writes, or replace a node.")
+@click.group(name="db", short_help="Open an SQL shell, block writes, or swap in a spare.")
 def command() -> None:
-    """Open an SQL shell on a database, block its writes, or replace one of its nodes.
+    """Open an SQL shell on a database, block its writes, or swap one of its nodes for a spare.
+
+    To give a node a new machine under the same name, use `cluster node replace`.
 
     \b
     cluster db shell                       open an SQL shell on the node that accepts writes

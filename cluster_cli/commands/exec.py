@@ -8,7 +8,7 @@ import click
 from click.core import ParameterSource
 
 from cluster_cli.commands.colour import paint
-from cluster_cli.commands.options import cluster_option, node_option, output_option
+from cluster_cli.commands.options import RenamedOption, cluster_option, node_option, output_option
 
 
 @click.command(name="exec", short_help="Run a command on all nodes or on selected nodes.")
@@ -16,7 +16,10 @@ from cluster_cli.commands.options import cluster_option, node_option, output_opt
 @node_option
 @click.option(
     "-g",
+    "--role",
     "--group",
+    "group",
+    cls=RenamedOption,
     metavar="ROLE",
     default="all",
     show_default=True,
@@ -62,7 +65,7 @@ def command(
     from cluster_cli.runs.run import record_command
 
     if nodes and context.get_parameter_source("group") is ParameterSource.COMMANDLINE:
-        click.echo("warning: --group is ignored, because --node already selects the nodes", err=True)
+        click.echo("warning: --role is ignored, because --node already selects the nodes", err=True)
     workspace = Workspace.open(cluster)
     hosts = [workspace.host(name) for name in nodes] or list(workspace.group(group))
     shell_command = words[0] if len(words) == 1 else shlex.join(words)

@@ -18,7 +18,7 @@ from cluster_cli.base.topology_file import FILE_NAME
 @click.option(
     "-t",
     "--template",
-    metavar="[lab|web|opentofu|lvs|full]",
+    metavar="TEMPLATE",
     default="lab",
     show_default=True,
     help="The template to start from. The templates are described above.",
@@ -77,12 +77,25 @@ def command(
     cluster init shop --from admin@10.0.0.11 --recovery-sheet sheet
 
     \b
-    Templates:
-    lab       two load balancers with a virtual IP, three web servers, two time servers, in containers
-    web       load balancers and web servers, on machines that you already have
-    opentofu  load balancers and web servers, with a module that creates their machines
-    lvs       two LVS directors with a virtual IP, and three web servers, in a lab
-    full      every topology section and field, in a lab of seven nodes
+    Templates for machines:
+    web         load balancers and web servers, on machines that you already have
+    opentofu    load balancers and web servers, with a module that creates their machines
+
+    \b
+    Templates for labs:
+    lab         two load balancers with a virtual IP, three web servers, two time servers
+    lvs         two LVS directors with a virtual IP, and three web servers
+    pacemaker   a web server that Pacemaker keeps running on one of three nodes
+    drbd        a web server whose files DRBD replicates between two nodes
+    san         an iSCSI target, and two nodes that use it over two paths
+    ceph        Ceph on three nodes, with a shared directory and S3
+    kubernetes  Kubernetes with a control plane of three nodes, and two workers
+    slurm       Slurm with two controllers, a login node and two compute nodes
+    spark       Spark with two masters and two workers
+    hadoop      HDFS and YARN with automatic failover
+    zabbix      Zabbix with two servers, and its data in Galera
+    log-search  the logs of all nodes, with an index in OpenSearch
+    full        every topology section and field, on seven nodes
     """
     from cluster_cli.base.errors import ClusterError, Exit
     from cluster_cli.topology import templates

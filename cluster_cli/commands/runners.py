@@ -5,7 +5,7 @@ from pathlib import Path
 
 import click
 
-from cluster_cli.commands.options import cluster_option, group_cluster_option, output_option, pass_to_subcommands
+from cluster_cli.commands.options import cluster_argument, group_cluster_option, output_option, pass_to_subcommands
 
 
 @click.group(invoke_without_command=True, short_help="Show and set up the machines that carry out commands.")
@@ -22,7 +22,7 @@ def command(context: click.Context, cluster: str | None, output: str) -> None:
 
 
 @command.command("list", short_help="Show whether each runner is ready.")
-@cluster_option
+@cluster_argument
 @output_option
 @click.pass_context
 def list_runners(context: click.Context, cluster: Path, output: str) -> None:
@@ -45,7 +45,7 @@ def list_runners(context: click.Context, cluster: Path, output: str) -> None:
 
 
 @command.command("setup", short_help="Install or repair the runners.")
-@cluster_option
+@cluster_argument
 def setup(cluster: Path) -> None:
     """Install Receptor and this version of `cluster` on every runner, by SSH.
 

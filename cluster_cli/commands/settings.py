@@ -10,7 +10,9 @@ from cluster_cli.commands.options import cluster_option
 @click.command(short_help="Print an application's addresses and passwords.")
 @cluster_option
 @click.argument("application", required=False)
-@click.option("-n", "--node", help="Print the settings of this node. Default: the application's first node.")
+@click.option(
+    "-n", "--node", metavar="NODE", help="Print the settings of this node. Default: the application's first node."
+)
 @click.option(
     "-o", "--output", type=click.Choice(["env", "json"]), default="env", show_default=True, help="Output format."
 )

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from cluster_cli.commands.options import cluster_option
+from cluster_cli.commands.options import cluster_argument, cluster_option
 
 if TYPE_CHECKING:
     from cluster_cli.providers.interface import Provider
@@ -48,7 +48,7 @@ def cut(cluster: Path, site: str) -> None:
 
 
 @click.command(short_help="Connect all sites of a lab again.")
-@cluster_option
+@cluster_argument
 def reconnect(cluster: Path) -> None:
     """Reconnect every site that `cluster site cut` has cut off. This works only in a lab.
 

@@ -36,5 +36,5 @@ def test_output_before_a_timeout_is_shown(shop: Path) -> None:
 def test_a_group_is_ignored_with_a_warning_if_nodes_are_named(shop: Path) -> None:
     result = execute(shop, "--node", "b", "-g", "base", "true")
     assert list(json.loads(result.stdout)["nodes"]) == ["b"]
-    assert "--group is ignored" in result.stderr
+    assert "--role is ignored" in result.stderr
     assert "ignored" not in execute(shop, "--node", "b", "true").stderr
