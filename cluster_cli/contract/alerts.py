@@ -8,13 +8,12 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.monitoring import Monitoring, Severity
 
-RUNBOOK = "docs/how-to/alerts.md#{}"
 NON_URGENT_FACTOR = 5  # before it fires, a non-urgent alert waits this many times as long as an urgent alert
 
 
 @dataclass(frozen=True)
 class Alert:
-    """An alerting rule.
+    """An alerting rule. Its runbook is in the runbooks.toml of its service's folder.
 
     Attributes:
         expr: A PromQL expression. Each series in its result is one alert.
@@ -37,7 +36,7 @@ class Alert:
             "expr": self.expr,
             "for": f"{self.seconds}s",
             "labels": {"severity": self.severity, **self.labels},
-            "annotations": {"summary": self.summary, "runbook": RUNBOOK.format(self.name.lower())},
+            "annotations": {"summary": self.summary},
         }
 
 

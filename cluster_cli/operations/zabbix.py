@@ -67,6 +67,8 @@ def alert_row(problem: Row, node: str, url: str) -> AlertRow:
         "state": "silenced" if problem["suppressed"] else "firing",
         "since": datetime.fromtimestamp(problem["clock"], UTC).isoformat(),
         "summary": f"{node}: {problem['name']}",
+        "check": "",
+        "action": "",
         "runbook": f"{url.removesuffix('api_jsonrpc.php').rstrip('/')}/{problem['page']}",
         "labels": {"instance": node, "host": problem["host"], "zabbix_severity": problem["severity"]},
         "told_by": ["zabbix"],

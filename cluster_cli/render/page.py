@@ -141,7 +141,6 @@ def alert_rows(topology: Topology, node: str) -> Iterator[Row]:
             "tone": "bad" if rule["labels"]["severity"] == CRITICAL else "warn",
             "expr": f"({with_start_time}) and ignoring ({added_labels}, since) {firing}",
             "says": placeholders_to_actions(rule["annotations"]["summary"]),
-            "runbook": rule["annotations"]["runbook"],
         }
 
 

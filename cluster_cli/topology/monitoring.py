@@ -41,6 +41,14 @@ MailAddress = Annotated[
     TextFormat(r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", "a mail address", "such as ops@example.com", 254),
     Field(json_schema_extra={"examples": ["ops@example.com"]}),
 ]
+PageUrl = Annotated[
+    str,
+    TextFormat(
+        r"https?://[A-Za-z0-9._~:/?@!&()*+,=%\[\]-]+",
+        "a URL",
+        'without "#", such as https://wiki.example.com/runbooks',
+    ),
+]
 LabelName = Annotated[
     str, TextFormat(r"[A-Za-z][A-Za-z0-9_]*", "the name of a label", 'letters, digits and "_", such as team')
 ]
@@ -224,6 +232,11 @@ class Monitoring(Model):
         default={},
         description="Receivers of notifications. If none are set, alerts appear only in `cluster alerts` and "
         "`cluster status`.",
+    )
+    runbooks: PageUrl | None = Field(
+        default=None,
+        description="URL of your own copy of the runbooks, to which notifications link. Default: the page on the "
+        "monitoring node, which needs a browser certificate.",
     )
     thresholds: Thresholds = Field(default_factory=Thresholds, description="Alert thresholds.")
     grafana: Grafana | None = Field(

@@ -64,6 +64,9 @@ def test_a_topology_gives_the_expected_inventory(case: str) -> None:
     pages = {name: host.pop("prometheus_page", None) for name, host in hosts.items()}
     for host in hosts.values():
         del host["base_removable_units"]  # the same in every topology
+        for rule in (rule for group in host.get("prometheus_groups", ()) for rule in group["rules"]):
+            for part in ("meaning", "check", "action", "runbook"):  # test_runbooks.py covers these
+                rule.get("annotations", {}).pop(part, None)
     files = compact.format_files({name: group["hosts"] for name, group in inventory["children"].items()}, hosts)
     if page := next(filter(None, pages.values()), None):
         files["status-page.html"] = page

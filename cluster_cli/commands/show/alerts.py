@@ -13,7 +13,7 @@ STYLES = {"critical": "bold red", "warning": "yellow"}
 
 
 def alerts_text(document: Document) -> Group:
-    """Return a line for each monitoring node that does not respond, then three lines for each alert."""
+    """Return a line for each monitoring node that does not respond, then the lines of each alert."""
     unreachable = [
         Text(f"{node} does not answer: {row['why']}", style="red")
         for node, row in document["watchers"].items()
@@ -32,6 +32,9 @@ def alert_lines(row: AlertRow) -> Iterator[Text]:
     style = STYLES.get(row["severity"], "") if firing else "dim"
     yield Text.assemble((row["name"], style), f"  {description}, since {since} UTC")
     yield Text(f"  {row['summary']}")
+    for label, step in (("check", row["check"]), ("do", row["action"])):
+        if step and firing:
+            yield Text(f"  {label}: {step}")
     yield Text(f"  {row['runbook']}", style="dim")
 
 

@@ -3,7 +3,7 @@
 An alert's summary can contain placeholders. `<name>` stands for the series' label `name`, and `<value>` stands for
 the series' value. `<duration>` also stands for the value, but treats it as seconds and formats it as a duration.
 
-Each alert has a section in docs/how-to/alerts.md, and a test case for `promtool test rules` in
+Each alert has a runbook in its service's runbooks.toml, and a test case for `promtool test rules` in
 tests/e2e/support/alert_cases.py.
 """
 

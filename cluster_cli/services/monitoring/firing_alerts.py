@@ -23,6 +23,8 @@ class AlertRow(TypedDict):
     state: str
     since: str
     summary: str
+    check: str
+    action: str
     runbook: str
     labels: dict[str, str]
     told_by: list[str]
@@ -56,6 +58,8 @@ def alert_row(alert: Mapping[str, Any]) -> AlertRow:
         "state": alert_state(alert["status"]),
         "since": alert["startsAt"].split(".")[0].removesuffix("Z") + "+00:00",
         "summary": annotations.get("summary") or annotations.get("description", ""),
+        "check": annotations.get("check", ""),
+        "action": annotations.get("action", ""),
         "runbook": annotations.get("runbook") or annotations.get("runbook_url", ""),
         "labels": labels,
         "told_by": [],

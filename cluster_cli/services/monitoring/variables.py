@@ -12,6 +12,7 @@ from cluster_cli.contract.units import units
 from cluster_cli.services.monitoring import alerts, health
 from cluster_cli.services.monitoring.last_runs import RUNS_FILE
 from cluster_cli.services.monitoring.receivers import receiver_for_role
+from cluster_cli.services.monitoring.runbooks import runbooks_url, with_runbooks
 from cluster_cli.topology.addresses import cluster_addresses, traffic_addresses
 from cluster_cli.topology.by_node import balancer_of, database_of
 from cluster_cli.topology.databases import DOORBELL_PORT
@@ -107,7 +108,10 @@ def prometheus_vars(cluster: Cluster, node: str) -> Vars:
         "prometheus_alertmanagers": [
             target["address"] for target in scrape_targets(topology, monitoring.nodes, ALERTMANAGER_PORT)
         ],
-        "prometheus_groups": [*alerts.rule_groups(cluster, node), *health.rule_groups(cluster)],
+        "prometheus_groups": [
+            *with_runbooks(alerts.rule_groups(cluster, node), runbooks_url(topology, node)),
+            *health.rule_groups(cluster),
+        ],
         "prometheus_rule_files": own_rule_files(cluster),
     }
 

@@ -569,6 +569,7 @@ monitoring: # metrics of all nodes, and alerts
   #     tls: {authority: shop-ca.pem, name: shop.example.com} # default: HTTP
   #     token: metrics_token
   # rules: [shop-rules.yml] # your own alerts, in Prometheus's format
+  # runbooks: https://wiki.example.com/runbooks # your copy of the runbooks, to which notifications link
   # receivers: # who is notified; tokens and passwords are names of secrets (`ansible-vault edit secrets.yml`)
   #   pager:
   #     webhook: {url: "https://pager.example.com/hook", token: pager_token} # or `url_secret: NAME`

@@ -17,6 +17,8 @@
         content: "{{ lookup('cluster.core.template', 'page.html.j2') }}"
         validate: "{{ __prometheus_check_page }} %s"
         state: "{{ 'present' if prometheus_page else 'absent' }}"
+      - path: "{{ __prometheus_runbooks }}"
+        content: "{{ lookup('cluster.core.template', 'runbooks.html.j2') }}"
       - path: "{{ __prometheus_web }}"
         content: "{{ lookup('cluster.core.template', 'web.yml.j2') }}"
         validate: promtool check web-config %s

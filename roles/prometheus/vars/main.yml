@@ -30,6 +30,7 @@ __prometheus_credentials: >-
 __prometheus_web: /etc/prometheus/web.yml
 __prometheus_consoles: /etc/prometheus/consoles
 __prometheus_page: /etc/prometheus/consoles/index.html
+__prometheus_runbooks: /etc/prometheus/consoles/runbooks.html
 __prometheus_data: /var/lib/prometheus/metrics2
 __prometheus_sandbox: /etc/systemd/system/prometheus.service.d/40-sandbox.conf
 __prometheus_check_page: "python3 -I -c {{ lookup('cluster.core.template', 'check_page.py.j2') | quote }}"

@@ -879,7 +879,7 @@ def unit_test(case: Case, alert_rules: Rules, *, fires: bool) -> dict[str, Any]:
     series, sample_count = (case.firing_series if fires else case.silent_series), eval_seconds // case.step + 10
     expected = {
         "exp_labels": {**case.labels, **rule["labels"]},
-        "exp_annotations": {"summary": summary(rule, case), "runbook": rule["annotations"]["runbook"]},
+        "exp_annotations": {"summary": summary(rule, case)},
     }
     return {
         "name": f"{case.alert} {'fires' if fires else 'is silent'}",

@@ -1,4 +1,4 @@
-"""Tests of Prometheus: targets, rules, Alertmanagers and the status page."""
+"""Tests of Prometheus: targets, rules, Alertmanagers, the status page and the runbooks."""
 
 import json
 import re
@@ -16,7 +16,7 @@ from cluster_cli.nodes.collect import Program
 
 PATHS = ("/api/v1/targets?state=active", "/api/v1/rules", "/api/v1/alertmanagers")
 OWN_RULES = "/etc/prometheus/own-rules/"
-PAGE = "/consoles/index.html"
+PAGE, RUNBOOKS = "/consoles/index.html", "/consoles/runbooks.html"
 # Repeats the requests until all targets have responded, for up to 20 seconds. Prometheus needs five seconds after
 # a start or a reload to load its targets.
 POLL_API = f"""{metrics_client.CLIENT}
@@ -41,6 +41,7 @@ COLLECT = {
         metrics_client.arguments(node, "prometheus", *PATHS),
     ),
     "page": metrics_client.question("prometheus", PAGE),
+    "runbooks": metrics_client.question("prometheus", RUNBOOKS),
     "memory": "grep VmRSS /proc/$(systemctl show -P MainPID prometheus)/status",
 }
 MAX_MEGABYTES = 300
@@ -161,6 +162,18 @@ def test_status_page_shows_all_nodes(node, observed):
     assert [attribute for attribute in expected if attribute not in page] == []
     assert "{{" not in page
     assert "[[" not in page
+
+
+def test_runbook_links_open(node, observed):
+    """Each loaded alert links to a section of the node's page. A link to the user's own copy is not followed."""
+    page = "\n".join(metrics_client.lines(observed["runbooks"]))
+    server = f"https://{node.vars['prometheus_address']}:{node.vars['prometheus_port']}"
+    annotations = (rule.get("annotations", {}) for rule in loaded_rules(observed, own=False))
+    links = [row["runbook"] for row in annotations if {"runbook", "action"} <= row.keys()]
+    for link in links:
+        url, _, section = link.partition("#")
+        assert url == server + RUNBOOKS or not url.startswith(server)
+        assert f'<section id="{section}">' in page, link
 
 
 def test_memory_use_is_low(observed):

@@ -40,7 +40,7 @@ def test_every_template_block_is_closed() -> None:
 
 def test_the_page_loads_no_external_files() -> None:
     assert set(re.findall(r"https?://[^\"'\s]+", PAGE)) == {"http://www.w3.org/2000/svg"}
-    assert not re.findall(r"<script|<link|<img|<iframe|\b(?:src|href)=|@import|url\(", PAGE)
+    assert not re.findall(r"<script|<link|<img|<iframe|\bsrc=|href=(?!.runbooks\.html#)|@import|url\(", PAGE)
     assert "default-src 'none'" in PAGE
 
 

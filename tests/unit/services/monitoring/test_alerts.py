@@ -1,9 +1,7 @@
-"""Each alert rule is documented, has a test case, and belongs to a service in the topology."""
+"""Each alert rule has a test case, and belongs to a service in the topology."""
 
 import json
 import re
-
-import pytest
 
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
@@ -22,19 +20,6 @@ def alert_names(text: str) -> set[str]:
 
 def test_every_rule_has_a_case_and_every_case_a_rule() -> None:
     assert {rule["alert"] for rule in RULES} == {case.alert for case in alert_cases.CASES}
-
-
-@pytest.mark.parametrize("rule", RULES, ids=lambda rule: rule["alert"])
-def test_every_rule_has_a_runbook(rule: dict) -> None:  # type: ignore[type-arg]
-    page, anchor = rule["annotations"]["runbook"].split("#")
-    headings = re.findall(r"^## (\w+)$", (ROOT / page).read_text(encoding="utf-8"), re.MULTILINE)
-    assert anchor in {heading.lower() for heading in headings}
-    assert rule["annotations"]["summary"]
-
-
-def test_every_documented_alert_exists() -> None:
-    page = (ROOT / "docs/how-to/alerts.md").read_text(encoding="utf-8")
-    assert set(re.findall(r"^## (\w+)$", page, re.MULTILINE)) == {rule["alert"] for rule in RULES}
 
 
 def test_a_cluster_without_monitoring_has_no_rules() -> None:
