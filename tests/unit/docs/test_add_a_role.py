@@ -8,6 +8,7 @@ from tests.defects.checkout import temporary_checkout
 from tests.paths import ROOT
 
 FILE_AND_CODE = re.compile(r"^`(\S+)`:\n\n```(\w+)\n(.*?)^```", re.MULTILINE | re.DOTALL)
+PAGE = ROOT / "docs/how-to/add-a-role.md"
 EXAMPLE = "tests/conformance/examples/greeter.yml"
 CHECKS = f"""set -e
 cluster graph {EXAMPLE}
@@ -19,7 +20,7 @@ ansible-playbook -i {EXAMPLE} --syntax-check playbooks/greeter.yml
 
 def apply_page(folder: Path) -> None:
     """Write the page's files. In a diff, each hunk is one existing line and the lines to add after it."""
-    for name, language, code in FILE_AND_CODE.findall((ROOT / "docs/how-to/add-a-role.md").read_text()):
+    for name, language, code in FILE_AND_CODE.findall(PAGE.read_text()):
         path, text = folder / name, code
         if language == "diff":
             text = path.read_text()

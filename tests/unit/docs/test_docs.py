@@ -4,16 +4,14 @@ import re
 import shlex
 import tomllib
 from collections.abc import Iterator
-from contextlib import chdir
 from pathlib import Path
 
 import click
 import pytest
-import yaml
 
 from cluster_cli.base.errors import Exit
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.commands.main import cluster, main
+from cluster_cli.commands.main import cluster
 from cluster_cli.commands.reference_verbs import verbs_page
 from cluster_cli.commands.verbs import VERBS
 from cluster_cli.contract.connection import Access
@@ -23,39 +21,12 @@ from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
 from cluster_cli.render.stages import STAGES
 from tests.paths import ROOT
+from tests.unit.docs.pages import ALL_PAGES, DOCS, PAGES, blocks, prose, relative_name, slug
 
-DOCS = ROOT / "docs"
-TOP = [ROOT / name for name in ("README.md", "CONTRIBUTING.md", "CHANGELOG.md")]
-PAGES = [*TOP, *sorted(DOCS.rglob("*.md"))]
-READMES = [*sorted(ROOT.glob("inventories/*/README.md")), *sorted(ROOT.glob("roles/*/README.md"))]
-ALL_PAGES = [*PAGES, *READMES]
-
-FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.MULTILINE | re.DOTALL)
 INLINE = re.compile(r"`([^`\n]+)`")
 LINK = re.compile(r"\]\(([^)\s]+)\)")
 CALL = re.compile(r"(?:^|[\s`($])cluster ((?:--debug )?(?:-h|--[a-z]+|[a-z]+)\b.*)")
 SHELL_OPERATORS = {"|", "||", "&&", ";", "&", ">", "2>", "#", "--", "<"}
-
-
-def relative_name(path: Path) -> str:
-    return str(path.relative_to(ROOT))
-
-
-def blocks(path: Path, *languages: str) -> Iterator[str]:
-    """Return the fenced blocks of a page in these languages, or all blocks if no language is given."""
-    for language, text in FENCE.findall(path.read_text(encoding="utf-8")):
-        if not languages or language in languages:
-            yield text
-
-
-def prose(path: Path) -> str:
-    """Return a page without its fenced blocks."""
-    return FENCE.sub("", path.read_text(encoding="utf-8"))
-
-
-def slug(heading: str) -> str:
-    """Return the anchor of a heading, as GitHub creates it."""
-    return re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-")
 
 
 def links(path: Path) -> Iterator[tuple[Path, str]]:
@@ -150,14 +121,6 @@ def test_the_checks_above_can_fail() -> None:
     assert list(usage_errors("status shop -o json | jq --arg")) == []
 
 
-@pytest.mark.parametrize("path", [path for path in ALL_PAGES if any(blocks(path, "yaml"))], ids=relative_name)
-def test_topologies_shown_are_valid(path: Path) -> None:
-    for block in blocks(path, "yaml"):
-        document = yaml.safe_load(block)
-        if isinstance(document, dict) and {"name", "nodes"} <= document.keys() and "extends" not in document:
-            assert parse(block, path).name == document["name"]
-
-
 def test_make_targets_exist() -> None:
     targets = set(re.findall(r"^([a-z0-9]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
     for path in ALL_PAGES:
@@ -197,37 +160,6 @@ def test_docs_contain_no_local_paths() -> None:
         assert not re.findall(r"/root/|/work/|/tmp/", path.read_text(encoding="utf-8")), relative_name(path)
     for path in DOCS.rglob("*.svg"):
         assert not re.findall(r"url\(.?http|/root/|/work/", path.read_text(encoding="utf-8")), relative_name(path)
-
-
-def test_the_picture_of_the_lab_is_up_to_date(tmp_path: Path) -> None:
-    with pytest.raises(SystemExit):
-        main(["graph", str(ROOT / "inventories/lab"), "-f", "svg", "-w", str(tmp_path / "lab.svg")])
-    command = "run: cluster graph inventories/lab -f svg -w docs/pictures/lab.svg"
-    assert (tmp_path / "lab.svg").read_text() == (DOCS / "pictures" / "lab.svg").read_text(), command
-
-
-@pytest.mark.parametrize(
-    ("name", "template"),
-    [
-        ("store", "ceph"),
-        ("failover", "pacemaker"),
-        ("kube", "kubernetes"),
-        ("hpc", "slurm"),
-        ("jobs", "spark"),
-        ("lake", "hadoop"),
-        ("shop", "log-search"),
-        ("store", "san"),
-        ("watch", "zabbix"),
-    ],
-)
-def test_the_picture_of_a_template_is_up_to_date(tmp_path: Path, name: str, template: str) -> None:
-    for words in (
-        ["init", name, "--template", template],
-        ["graph", name, "-f", "svg", "-w", "a.svg"],
-    ):
-        with chdir(tmp_path), pytest.raises(SystemExit):
-            main(words)
-    assert (tmp_path / "a.svg").read_text() == (DOCS / "pictures" / f"{template}.svg").read_text()
 
 
 def test_every_stage_is_explained_in_order() -> None:

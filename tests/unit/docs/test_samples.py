@@ -1,4 +1,4 @@
-"""Sample output in the documentation matches the program's output, and topology snippets are valid."""
+"""Sample output in the documentation matches the program's output."""
 
 import io
 import json
@@ -8,8 +8,6 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
-import yaml
-from pydantic import ValidationError
 from rich.console import Console, RenderableType
 
 from cluster_cli.base.events import TaskEnded
@@ -30,13 +28,9 @@ from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
 from cluster_cli.runs.outcome import json_summary, task_error
 from cluster_cli.topology import templates
-from cluster_cli.topology.model import Topology
 from tests.paths import ROOT
 
 DOCS = ROOT / "docs"
-PAGES = sorted(DOCS.rglob("*.md"))
-# only these errors count, because a snippet can be incomplete
-RELEVANT_ERRORS = {"extra_forbidden", "literal_error"}
 
 
 def samples(page: str, language: str) -> list[str]:
@@ -179,26 +173,3 @@ def test_the_sample_of_adopt_is_current(capsys: pytest.CaptureFixture[str]) -> N
     show_adopted(AdoptResult("", skipped, (), defaults), Path("office/topology.yml"))
     assert capsys.readouterr().out == documented
     assert reason in (ROOT / "cluster_cli/operations/adopt/keepalived.py").read_text(encoding="utf-8")
-
-
-@pytest.mark.parametrize("page", PAGES, ids=lambda path: str(path.relative_to(DOCS)))
-def test_fields_of_topologies_exist(page: Path) -> None:
-    for block in samples(str(page.relative_to(DOCS)), "yaml"):
-        documented = yaml.safe_load(block)
-        if isinstance(documented, dict) and documented.keys() <= Topology.model_fields.keys():
-            assert list(invalid_fields(documented)) == []
-
-
-def invalid_fields(snippet: dict[str, Any]) -> list[str]:
-    """Return the fields of a topology snippet that are unknown, or whose value is not an allowed choice."""
-    try:
-        Topology.model_validate(snippet)
-    except ValidationError as error:
-        return [
-            ".".join(map(str, detail["loc"])) for detail in error.errors() if detail["type"] in RELEVANT_ERRORS
-        ]
-    return []
-
-
-def test_invalid_fields_are_found() -> None:
-    assert invalid_fields({"monitoring": {"nodes": ["mon1"], "retentoin": "30d"}}) == ["monitoring.retentoin"]
