@@ -8,6 +8,7 @@ from cluster_cli.services import SERVICES
 from tests.conformance.examples import examples
 from tests.paths import ROOT
 from tests.runner.catalogue import all_groups
+from tests.runner.coverage import coverage_section
 from tests.runner.group import When
 from tests.runner.limits import known_limits
 from tests.runner.record import Pass, read_record
@@ -100,9 +101,8 @@ def limit_rows(limits: Mapping[str, str]) -> Iterator[str]:
 
 
 def page(record: Mapping[str, Pass]) -> str:
-    return "".join(
-        [INTRODUCTION, *system_rows(), SERVICES_HEAD, *service_rows(record), OTHERS, *other_rows(record)]
-    ) + "".join(limit_rows(known_limits()))
+    tables = [INTRODUCTION, *system_rows(), SERVICES_HEAD, *service_rows(record), OTHERS, *other_rows(record)]
+    return "".join([*tables, *limit_rows(known_limits()), coverage_section()])
 
 
 def write_table() -> None:

@@ -1,0 +1,155 @@
+---
+# What the tests of each subject use, and what no test covers. `make docs` writes this into docs/reference/supported.md.
+# Whether a test has passed does not belong here: passed.json records that.
+# `page` is a page of docs/how-to. `uses` and `lacks` are Markdown.
+Ubuntu and EL:
+  page: operating-systems
+  uses: Debian's builds of their tools. The SELinux module is compiled with Debian's reference policy.
+  lacks: [the systems themselves, a node on which SELinux enforces]
+Own kernels in a lab:
+  page: labs
+  uses: podman, with user-mode-linux or QEMU's emulation.
+  lacks: [KVM, docker, Debian 13 in QEMU]
+OpenTofu:
+  page: virtual-machines
+  uses: OpenTofu 1.11. Containers boot with cloud-init, and `up` sets them up and verifies them.
+  lacks: [Terraform, a provider plugin, a cloud, a backend, "the template's image `debian:12`"]
+libvirt:
+  page: virtual-machines
+  uses: >-
+    libvirt's test driver, which cannot write the seed disk. cloud-init's own programs check the user data, and convert the network
+    settings.
+  lacks: [a machine that boots, a remote host]
+vSphere:
+  page: virtual-machines
+  uses: govmomi's simulator of vCenter 6.5, which ignores the processors and memory of a clone.
+  lacks: [a real vCenter, a machine that boots, placement without DRS]
+LVS:
+  page: lvs
+  uses: Debian 12, with one network. On directors and at the ends of tunnels, only the syntax of the firewall's rules is checked.
+  lacks: [a running firewall on these nodes, several networks]
+MySQL:
+  page: databases
+  uses: Debian's packages of 9.7, and conda-forge's build of 8.4 in a package like Ubuntu's.
+  lacks: [other packages]
+Shares:
+  page: shares
+  uses: GlusterFS on Debian 12. In a test on Debian 13, GlusterFS 11.1 rejected a peer and failed to start bricks.
+  lacks: []
+Grafana:
+  page: monitoring
+  uses: The dashboards are checked against Grafana's published types (10.4 and 13.2), and their queries with Prometheus.
+  lacks: [Grafana itself]
+Shipping of logs:
+  page: logs
+  uses: A test server that checks each request against the documentation of Elasticsearch and Loki, and VictoriaLogs with both protocols.
+  lacks: [Elasticsearch, Loki]
+OpenSearch:
+  page: logs
+  uses: >-
+    One container with conda-forge's build of 3.5.0, and a stand-in package for Dashboards. In the one try with several nodes, in
+    user-mode-linux, Java crashed before they had formed a cluster.
+  lacks: [several nodes, the makers' archive, Dashboards itself, a change of `version`, "`cluster upgrade`", the alerts with a running index]
+Zabbix:
+  page: zabbix
+  uses: Zabbix 7.0 on Galera, in containers. The "existing" Zabbix is the lab's own, in other units.
+  lacks:
+    - a Zabbix proxy
+    - MySQL or replication as the database
+    - separate networks
+    - a restore
+    - a new API token
+    - "`cluster upgrade`"
+    - an interrupted import
+    - existing machines
+Fencing:
+  page: fencing
+  uses: >-
+    `fence_ipmilan` with OpenIPMI's `ipmi_sim`, and `fence_redfish` with OpenStack's sushy-tools, whose machine exists only in memory.
+    sbd with softdog in user-mode-linux, without disks and with a LUN.
+  lacks:
+    - a real controller, watchdog or hypervisor
+    - an entry of `agents` with another agent
+    - the return of a node that its watchdog has stopped
+    - a change or the removal of `sbd`
+DRBD:
+  page: drbd
+  uses: user-mode-linux, with ext4 and without the firewall.
+  lacks:
+    - "`cluster upgrade`"
+    - "`cluster node replace`"
+    - the loss of the secondary or of both nodes
+    - failed fencing
+    - a restart of Corosync
+    - "`rejoin` of the primary"
+Mounts:
+  page: disks
+  uses: Debian 12 in user-mode-linux.
+  lacks: [a database on such a disk]
+SAN:
+  page: san
+  uses: >-
+    Debian 12 in user-mode-linux, with the cluster's own target and ext4, and without the firewall. Pacemaker fences a node with sbd, and
+    registers its members' keys. The test locks a node out by calling `fence_mpath` itself.
+  lacks:
+    - an existing array
+    - a lock-out at Pacemaker's request
+    - a boot without the target
+    - adding a LUN
+    - the drills `all-paths-cut` and `target-stopped`, whose faults a test causes instead
+Ceph:
+  page: ceph
+  uses: Labs, with files as the disks of OSDs. A loss of power is a killed container. The alerts get made-up metrics.
+  lacks: [real disks, "`cluster upgrade`", the backup of a share, the recovery of lost monitors]
+Kubernetes:
+  page: kubernetes
+  uses: >-
+    conda-forge's builds of 1.33.4 and 1.34.3, with etcd 3.5.16 and CoreDNS 1.8.4. Labs use podman, on a host with cgroup v1.
+  lacks:
+    - the makers' images and programs
+    - Kubernetes's own conformance test
+    - Calico and Cilium
+    - the upgrade to etcd 3.6, except that an unsafe one is refused
+Slurm:
+  page: slurm
+  uses: >-
+    podman's containers with cgroup v1, and nodes with their own kernel for cgroup v2. GPUs are device files, with stand-ins for the driver
+    and for `nvidia-smi`, which follows its manual.
+  lacks: [a real GPU or driver, "`cluster upgrade`", docker]
+Spark:
+  page: spark
+  uses: Labs, with the archive of `pyspark` 4.3.0. A loss of power is a killed container.
+  lacks: [Apache's archive, existing machines, a single master, a history on a share, a change of `version`, "`cluster upgrade`"]
+Hadoop:
+  page: hadoop
+  uses: Labs, with the servers from Maven Central, without Apache's scripts and native libraries.
+  lacks: [Apache's archive, existing machines]
+Tuning:
+  page: tune
+  uses: >-
+    A lab under load, with MariaDB and nginx, for database connections, the buffer pool, weights, workers and servers. Caches, haproxy's
+    limit and forecast peaks get given figures.
+  lacks: [the last three under load]
+Fleets:
+  page: fleets
+  uses: Labs for `fleet up` and `fleet status`. A stand-in for the clusters for `fleet upgrade`, `fleet plan`, the consents and the alerts.
+  lacks: [the last four with real clusters]
+Rehearsals:
+  page: rehearse
+  uses: The twin of one node with a load balancer and a web server. For the other templates, only the twin's topology is checked.
+  lacks: [a running twin of any other service]
+Runners:
+  page: runners
+  uses: Containers, with one web server and two runners, for `up`, `plan`, `verify`, `status`, `upgrade` and the question of `down`.
+  lacks: [a change by any other command, secrets in sops, your own playbooks, the limit on swap]
+Bundles:
+  page: closed-sites
+  uses: >-
+    The three-tier example with a Redis cache, as a podman lab on Debian 13, in a network namespace without a route out. Existing machines
+    with Debian 12 and an additional repository were tried once, as containers.
+  lacks:
+    - "`--architecture`"
+    - docker
+    - "`lab.image`"
+    - any other service on nodes
+    - the archives of Hadoop, Spark and OpenSearch beyond the control machine's cache
