@@ -69,3 +69,4 @@ bench: setup
 docs: setup
 	@$(BIN)/python -m cluster_cli.commands.reference
 	@$(BIN)/python -m tests.runner.table
+	@$(BIN)/python -m tests.unit.docs.pictures

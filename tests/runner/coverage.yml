@@ -1,7 +1,7 @@
 ---
 # What the tests of each subject use, and what no test covers. `make docs` writes this into docs/reference/supported.md.
-# Whether a test has passed does not belong here: passed.json records that.
-# `page` is a page of docs/how-to. `uses` and `lacks` are Markdown.
+# `page` is a page of docs/how-to. `uses` and `lacks` are Markdown. `awaits` names, by group, what has never run although the group
+# has a test for it. The table shows that until passed.json has a pass of the group.
 Ubuntu and EL:
   page: operating-systems
   uses: Debian's builds of their tools. The SELinux module is compiled with Debian's reference policy.
@@ -24,6 +24,10 @@ vSphere:
   page: virtual-machines
   uses: govmomi's simulator of vCenter 6.5, which ignores the processors and memory of a clone.
   lacks: [a real vCenter, a machine that boots, placement without DRS]
+Interfaces of machines:
+  page: networks
+  uses: A machine whose interfaces are taken over from ifupdown.
+  lacks: [taking over from NetworkManager or netplan on a machine]
 LVS:
   page: lvs
   uses: Debian 12, with one network. On directors and at the ends of tunnels, only the syntax of the firewall's rules is checked.
@@ -49,7 +53,15 @@ OpenSearch:
   uses: >-
     One container with conda-forge's build of 3.5.0, and a stand-in package for Dashboards. In the one try with several nodes, in
     user-mode-linux, Java crashed before they had formed a cluster.
-  lacks: [several nodes, the makers' archive, Dashboards itself, a change of `version`, "`cluster upgrade`", the alerts with a running index]
+  lacks:
+    - several nodes
+    - the makers' archive
+    - Dashboards itself
+    - a change of `version`
+    - "`cluster upgrade`"
+    - adding and removing nodes
+    - the alerts with a running index
+  awaits: {drill/log_search: "a replaced node, and the drill up to its end"}
 Zabbix:
   page: zabbix
   uses: Zabbix 7.0 on Galera, in containers. The "existing" Zabbix is the lab's own, in other units.
@@ -62,6 +74,7 @@ Zabbix:
     - "`cluster upgrade`"
     - an interrupted import
     - existing machines
+  awaits: {conformance/zabbix: "Prometheus beside Zabbix, and a replaced node"}
 Fencing:
   page: fencing
   uses: >-
@@ -82,10 +95,12 @@ DRBD:
     - failed fencing
     - a restart of Corosync
     - "`rejoin` of the primary"
+  awaits: {drill/drbd: a drain}
 Mounts:
   page: disks
   uses: Debian 12 in user-mode-linux.
   lacks: [a database on such a disk]
+  awaits: {drill/disks: a boot without the disk}
 SAN:
   page: san
   uses: >-
@@ -101,6 +116,7 @@ Ceph:
   page: ceph
   uses: Labs, with files as the disks of OSDs. A loss of power is a killed container. The alerts get made-up metrics.
   lacks: [real disks, "`cluster upgrade`", the backup of a share, the recovery of lost monitors]
+  awaits: {drill/ceph: "an image in a group of Pacemaker, and a drill", conformance/ceph: a replaced node}
 Kubernetes:
   page: kubernetes
   uses: >-
@@ -116,14 +132,17 @@ Slurm:
     podman's containers with cgroup v1, and nodes with their own kernel for cgroup v2. GPUs are device files, with stand-ins for the driver
     and for `nvidia-smi`, which follows its manual.
   lacks: [a real GPU or driver, "`cluster upgrade`", docker]
+  awaits: {drill/slurm_machines: "cgroup v2, existing machines, and the GPU driver with its reboot"}
 Spark:
   page: spark
   uses: Labs, with the archive of `pyspark` 4.3.0. A loss of power is a killed container.
   lacks: [Apache's archive, existing machines, a single master, a history on a share, a change of `version`, "`cluster upgrade`"]
+  awaits: {drill/spark: adding and removing nodes, conformance/spark: "a replaced node, the drills of workers, and the metrics"}
 Hadoop:
   page: hadoop
   uses: Labs, with the servers from Maven Central, without Apache's scripts and native libraries.
   lacks: [Apache's archive, existing machines]
+  awaits: {drill/hadoop: "changes of settings, and backups", conformance/hadoop: "most drills, and changes of nodes other than DataNodes"}
 Tuning:
   page: tune
   uses: >-

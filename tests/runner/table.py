@@ -102,7 +102,7 @@ def limit_rows(limits: Mapping[str, str]) -> Iterator[str]:
 
 def page(record: Mapping[str, Pass]) -> str:
     tables = [INTRODUCTION, *system_rows(), SERVICES_HEAD, *service_rows(record), OTHERS, *other_rows(record)]
-    return "".join([*tables, *limit_rows(known_limits()), coverage_section()])
+    return "".join([*tables, *limit_rows(known_limits()), coverage_section(record)])
 
 
 def write_table() -> None:

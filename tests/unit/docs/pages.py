@@ -17,6 +17,10 @@ ALL_PAGES = [*PAGES, *READMES]
 FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.MULTILINE | re.DOTALL)
 
 
+def how_to(name: str) -> Path:
+    return DOCS / "how-to" / f"{name}.md"
+
+
 def relative_name(path: Path) -> str:
     return str(path.relative_to(ROOT))
 

@@ -28,7 +28,7 @@ def test_the_example_is_valid(example: Example, tmp_path: Path) -> None:
         ("docs/how-to/lvs.md", "backend: names", "backend: dns", "there is no backend"),
         ("docs/how-to/slurm.md", "state: state", "state: gone", "gone"),
         ("docs/how-to/firewall.md", "nodes: [app1, app2]", "nodes: [app1, app9]", "there is no node"),
-        ("docs/how-to/fleets.md", "lb1: {address: 10.1.0.11}", "lb1: {address: 10.2.0.11}", "10.2.0.11"),
+        ("docs/how-to/fleets.md", "lb1: {address: 10.1.0.11}", "lb1: {address: 10.1.0.21}", "10.1.0.21"),
         ("docs/how-to/fleets.md", "wait: 5m", "wait: soon", "wait"),
         ("docs/how-to/monitoring.md", "expr: shop", "query: shop", "expr"),
         ("docs/how-to/backups.md", "\nbackup:\n", "\nbackups:\n", "nothing validates"),

@@ -8,11 +8,17 @@ from ruamel.yaml import YAML
 
 from cluster_cli.commands.reference import EXAMPLES
 from cluster_cli.topology.templates import FOLDER
+from tests.paths import ROOT
 from tests.unit.docs.examples import Example, examples_of
 
 BASES: dict[str, dict[str, Any]] = YAML(typ="safe").load(Path(__file__).with_name("bases.yml"))
 DEFAULT = "default"
 DESIGN = "# design.yml\n"  # the first line of an example that other examples of its page extend
+# What stands for a long value in an example, and a valid value.
+PLACEHOLDERS = {
+    "SHA512_OF_THE_ARCHIVE": "ab" * 64,
+    "AAAAC3...": "AAAAC3NzaC1lZDI1NTE5AAAAI" + "A" * 43,
+}
 
 
 def is_whole(example: Example) -> bool:
@@ -26,7 +32,11 @@ def base_names(example: Example) -> tuple[str, str]:
 
 
 def template_text(name: str) -> str:
-    """Return a template in the examples' subnet. `reference` stands for all examples of the topology's reference."""
+    """Return the text of a base's `template`. `reference` stands for all examples of the topology's reference."""
+    if name == "empty":
+        return "network: {subnet: 10.0.0.0/24}"
+    if (inventory := ROOT / "inventories" / name / "topology.yml").exists():
+        return inventory.read_text()
     if name == "reference":
         return "\n".join(text for section, text in EXAMPLES.items() if section not in ("lab", "extends"))
     return (FOLDER / f"{name}.yml").read_text().replace("{name}", "shop").replace("{net}", "10.0.0")
@@ -52,7 +62,11 @@ def bases(example: Example) -> list[str]:
 def write_topology(example: Example, folder: Path) -> Path:
     """Write an example and its bases into a folder, and return the path of the topology."""
     text, path = example.text, folder / "cluster/topology.yml"
-    if not is_whole(example):
+    if text.startswith(DESIGN):
+        user = next(other for other in examples_of(example.page) if "extends" in other.keys)
+        (folder / "design.yml").write_text(text)
+        text = user.text
+    elif not is_whole(example):
         link, texts = "", bases(example)
         for number, base in enumerate(texts, 1):
             name = "design.yml" if number == len(texts) else f"base{number}.yml"
@@ -60,6 +74,8 @@ def write_topology(example: Example, folder: Path) -> Path:
             link = f"extends: {name}\n"
         missing = {"name": "shop", "extends": "../design.yml"}
         text += "".join(f"{key}: {value}\n" for key, value in missing.items() if key not in example.keys)
+    for placeholder, value in PLACEHOLDERS.items():
+        text = text.replace(placeholder, value)
     path.parent.mkdir()
     path.write_text(text)
     return path

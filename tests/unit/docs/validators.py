@@ -44,7 +44,7 @@ def role_variables(example: Example, _: Path) -> None:
 
 def check_syntax(plays: list[dict[str, Any]], folder: Path) -> None:
     YAML().dump(plays, folder / "play.yml")
-    command = [
+    command: list[str | Path] = [
         Path(sys.executable).with_name("ansible-playbook"),
         "--syntax-check",
         "-i",
