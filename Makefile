@@ -70,3 +70,4 @@ docs: setup
 	@$(BIN)/python -m cluster_cli.commands.reference
 	@$(BIN)/python -m tests.runner.table
 	@$(BIN)/python -m tests.unit.docs.pictures
+	@$(BIN)/python -m tests.unit.docs.ports
