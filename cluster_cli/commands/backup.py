@@ -180,7 +180,7 @@ def keys(context: click.Context, cluster: Path, confirmed: bool, target: Path | 
 
     \b
     cluster backup keys --print -C shop                print to the terminal
-    cluster backup keys --print --to sheet -C shop     write to a file that you can print
+    cluster backup keys --print --write sheet -C shop  write to a file that you can print
     cluster backup keys --check sheet -C shop          check whether a saved sheet is up to date
     """
     from cluster_cli.base.errors import Exit

@@ -41,7 +41,7 @@ from cluster_cli.base.topology_file import FILE_NAME
     "--recovery-sheet",
     "sheet",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="With --from: the file that `cluster backup keys --print --to FILE` wrote. Without this file, the "
+    help="With --from: the file that `cluster backup keys --print --write FILE` wrote. Without this file, the "
     "command prompts for the key that decrypts the secrets.",
 )
 @click.option(

@@ -43,7 +43,7 @@ if TYPE_CHECKING:
     "--recovery-sheet",
     "saved",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="With --restore-from: the file that `cluster backup keys --print --to FILE` wrote. Default: prompt for "
+    help="With --restore-from: the file that `cluster backup keys --print --write FILE` wrote. Default: prompt for "
     "the keys.",
 )
 @click.option(

@@ -249,7 +249,7 @@ def sheet_recovery_key(text: str, where: str) -> str:
     """Return the recovery key in a sheet. Raises ClusterError (exit 2) if it is missing or mistyped."""
     if key := parse_keys(text, where).get(OWN_FILES_KEY):
         return key
-    hint = "create a new sheet: cluster backup keys --print --to FILE"
+    hint = "create a new sheet: cluster backup keys --print --write FILE"
     raise ClusterError("there is no recovery key on this sheet", where=where, hint=hint, code=Exit.USAGE)
 
 
@@ -270,7 +270,7 @@ def sheet_keys(text: str, where: str) -> Keys:
             "this is not a complete recovery sheet",
             where=where,
             why="a sheet needs a repository key and the recovery key, each followed by its check value",
-            hint="create a new sheet: cluster backup keys --print --to FILE",
+            hint="create a new sheet: cluster backup keys --print --write FILE",
             code=Exit.USAGE,
         )
     return by_node

@@ -294,8 +294,6 @@ caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a
     persistence: snapshots # or `log` (store every write), or `off` (all data is lost if all nodes fail)
     min_replicas_to_write: 1
     backup: true # the backup nodes store snapshots, and test that they can be restored
-    # open_prefixes: [/spark/] # ZooKeeper only: keys that members and clients can use without an account
-    # max_session: 1m # ZooKeeper only: how long a silent client keeps its locks at most
     accounts: # `cluster secrets show cache_sessions.shop` shows the password
       shop: {keys: ["*"], rights: write} # or `read`; or `owner`, which also allows listing and deleting all keys
       # jobs: {commands: [CLIENT LIST]} # further commands that the rights do not include
@@ -331,6 +329,8 @@ coordination: # small stores for locks, leader elections and configuration
     accounts: # for applications; `cluster secrets show coordination_locks.shop` shows the password
       shop: {prefixes: [/shop/], rights: write} # access to the keys with these prefixes; `rights` is `write` or `read`
     quota: 2g # the size limit of the data, beyond which writes fail; for ZooKeeper, use `memory: 512m` instead
+    # open_prefixes: [/spark/] # ZooKeeper only: keys that members and clients can use without an account
+    # max_session: 1m # ZooKeeper only: how long a silent client keeps its locks at most
     backup: true # the backup nodes store snapshots, and test that they can be restored
 
 # Disks that nodes reach by iSCSI, over several paths.
