@@ -34,8 +34,8 @@ from cluster_cli.operations.drills.limits import MAX_SECONDS
     metavar="SECONDS",
     type=click.IntRange(5, MAX_SECONDS),
     help="Duration of each fault. Default: 15 seconds. A longer default applies if the topology allows a longer "
-    "outage (`slo.outage`), if monitoring needs more time to notice the fault, or if the fault itself needs more "
-    "time.",
+    "outage (`slo.outage`), if monitoring needs more time to notice the fault, if the service waits before a "
+    "takeover, or if the fault itself needs more time.",
 )
 @click.option(
     "-n",

@@ -13,6 +13,7 @@ import yaml
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.members import Document, Members
 from cluster_cli.operations.drills.catalogue import Drill, is_measured
+from cluster_cli.operations.drills.limits import MAX_SECONDS
 from cluster_cli.topology.model import Topology
 from tests.e2e.conftest import Stack, running_lab
 from tests.e2e.support.command import Done, cluster, wait_for
@@ -25,7 +26,7 @@ from .system import System
 
 TIMEOUT = 1800  # seconds for a command
 SETTLE_SECONDS = 300
-FAULT_SECONDS = 20  # a drill fails unless another node takes over in this time
+FAULT_SECONDS = 20  # a drill fails unless another node takes over in this time, after the wait that is configured
 # A drill must lose no write. The length of its outage is reported, and is not limited.
 OBJECTIVES = "slo: {outage: 5m, failed_requests: 100, lost_writes: 0}\n"
 MACHINE_SECTIONS = ("name", "provider", "lab", "network", "networks", "ssh", "nodes", "hardening")
@@ -106,7 +107,8 @@ class Lab:
         return self.drills[-1]
 
     def _drill(self, drill: Drill, node: str) -> dict[str, Any]:
-        options = ["--node", node, "--seconds", str(FAULT_SECONDS), *(["--force"] if drill.needs_force else [])]
+        seconds = min(MAX_SECONDS, FAULT_SECONDS + 2 * drill.target.takeover_seconds)
+        options = ["--node", node, "--seconds", str(seconds), *(["--force"] if drill.needs_force else [])]
         options += ["--clients-on", client_node(self.example.topology, node)]
         done = cluster("drill", drill.name, *options, "-C", self.stack.folder, "-o", "json", timeout=TIMEOUT)
         print(f"cluster drill {drill.name} on {node}: exit {done.code} after {done.seconds:.0f} s", flush=True)

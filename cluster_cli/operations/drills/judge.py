@@ -106,10 +106,11 @@ def missing_takeover(drill: Drill, observed: Observation, clients: Iterable[Clie
     for that: if the fault is shorter than the limit, the drill would pass even without a failover. Drills that
     expect an outage are not checked.
     """
-    seconds = observed.ended - observed.began
+    seconds, waits = observed.ended - observed.began, drill.target.takeover_seconds
+    cause = f"; by its settings, the service first waits {waits} s" if waits >= seconds / 2 else ""
     for client in clients if drill.survivable else ():
         if any(start < seconds / 2 and end >= seconds for start, end in client.outages):
-            yield f"{client.name}: no other node took over within the {seconds:.0f} s of the fault"
+            yield f"{client.name}: no other node took over within the {seconds:.0f} s of the fault{cause}"
 
 
 def missing_copy(drill: Drill, observed: Observation) -> Iterator[str]:

@@ -19,6 +19,8 @@ from cluster_cli.operations.drills.series import HTML_FILE, run_all
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Measured
 from cluster_cli.runs.run import record_run
+from cluster_cli.topology.fields import SECOND
+from cluster_cli.topology.model import Topology
 
 SEED_LIMIT = 1_000_000
 
@@ -52,6 +54,15 @@ def available_drills(workspace: Workspace, request: DrillRequest) -> Sequence[ca
     return drills
 
 
+def default_seconds(topology: Topology, drills: Sequence[catalogue.Drill]) -> int:
+    """Return how long faults must last for the objectives, the monitoring and each takeover to show."""
+    needed = [DEFAULT_SECONDS, topology.slo.outage // SECOND]
+    for drill in drills:
+        takeover = DEFAULT_SECONDS + drill.target.takeover_seconds
+        needed += [takeover, drill.fault.seconds, min_detectable_seconds(topology, drill.fault)]
+    return min(MAX_SECONDS, max(needed))
+
+
 def run_drills(workspace: Workspace, request: DrillRequest) -> Measured:
     """Run the requested drills, after the user has confirmed them if that is needed."""
     all_drills = available_drills(workspace, request)
@@ -65,11 +76,7 @@ def run_drills(workspace: Workspace, request: DrillRequest) -> Measured:
     selected = catalogue.select_drills(all_drills, request.names, request.number, seed)
     refuse_unrunnable(selected, force=request.force)
     needs_health = any(drill.fault.needs_health for drill in selected)
-    allowed_outage = workspace.topology.slo.outage // 1000  # the objective is in milliseconds
-    min_durations = (
-        max(drill.fault.seconds, min_detectable_seconds(workspace.topology, drill.fault)) for drill in selected
-    )
-    duration = request.seconds or min(MAX_SECONDS, max(DEFAULT_SECONDS, allowed_outage, *min_durations))
+    duration = request.seconds or default_seconds(workspace.topology, selected)
     settings = Settings(duration, Random(seed), host, request.node)
     if needs_health or not request.force:
         refuse_unhealthy(workspace, can_force=not needs_health)

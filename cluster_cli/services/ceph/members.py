@@ -12,6 +12,7 @@ from cluster_cli.services.ceph.secrets import ACCESS_KEY, NAME, SECRET_KEY
 from cluster_cli.services.ceph.status import STATUS
 from cluster_cli.topology.ceph import Ceph
 from cluster_cli.topology.ceph_nodes import cephfs_shares, daemons, failure_domain, osd_sites, servers
+from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_node.ceph.tools import CHECK_ACCOUNT, GATEWAY_PORT, MONITOR_PORT, unit
 
@@ -119,6 +120,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             leader=leader,
             control="ceph" if daemon == "osd" else "",
             needs_force="" if len(group.nodes) > 1 else "it has one node",
+            takeover_seconds=2 * ceph.failure_timeout // SECOND,  # the monitors may first have to elect a leader
             only_process=covered >= {*group.nodes},
         )
         covered |= {*group.nodes}

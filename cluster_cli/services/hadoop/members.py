@@ -11,6 +11,8 @@ from cluster_cli.services.hadoop.status import MANAGERS, STATUS, WELL, active_no
 from cluster_cli.topology.hadoop import Hadoop
 from cluster_cli.topology.model import Topology
 
+TAKEOVER_SECONDS = 20  # the longest of the timeouts in properties.py after which a server counts as lost
+
 IMPACT = {
     "namenode": "if its NameNode is active, clients of HDFS wait until the other one has taken over",
     "nodemanager": "its tasks of YARN start again on other nodes",
@@ -85,4 +87,5 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
                 clients=(asker if server == "resourcemanager" else writer,),
                 leader=partial(active_node, server) if server in MANAGERS.values() else None,
                 needs_force="" if group.tolerated_failures else "each block has only one copy",
+                takeover_seconds=TAKEOVER_SECONDS,
             )

@@ -7,6 +7,7 @@ from cluster_cli.contract.document import Document
 from cluster_cli.contract.drills import DrillTarget, group_files_client, web_client
 from cluster_cli.contract.members import Members, is_node_healthy, majority
 from cluster_cli.services.pacemaker.status import STATUS
+from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.pacemaker import Pacemaker
 from cluster_node.pacemaker.state import MEMBER_STATES
@@ -80,4 +81,5 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             needs_no_client=not clients,
             control="pacemaker.drill",
             needs_force="" if len(nodes.nodes) > 1 else "only one node may run the group",
+            takeover_seconds=2 * pacemaker.token // SECOND,  # for the token, and then for consensus
         )

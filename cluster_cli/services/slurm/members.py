@@ -7,6 +7,7 @@ from cluster_cli.contract.drills import DrillClient, DrillTarget
 from cluster_cli.contract.members import Members
 from cluster_cli.services.slurm.network import CONTROLLER_PORT, NAME, NODE_PORT
 from cluster_cli.services.slurm.status import STATUS
+from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.slurm import Slurm
 from cluster_node.slurm.tools import WORKING
@@ -61,6 +62,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
         clients,
         leader=lambda document: STATUS.of(document)["active"],
         needs_force="" if len(slurm.controllers) > 1 else "it has one controller",
+        takeover_seconds=slurm.takeover_after // SECOND,
     )
     needs_force = "" if topology.traits.disposable else "the jobs on the node start again, or fail"
     yield DrillTarget("slurm/compute", (compute,), "slurmd", NODE_PORT, clients, needs_force=needs_force)

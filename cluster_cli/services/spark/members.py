@@ -8,7 +8,10 @@ from cluster_cli.contract.members import Members
 from cluster_cli.services.spark.network import MASTER_PORT, NAME
 from cluster_cli.services.spark.status import STATUS
 from cluster_cli.services.spark.variables import unit
+from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
+
+SESSION_SECONDS = 60  # what a master asks of ZooKeeper
 
 HANDOVER = "running jobs continue, and new ones wait until a master is active"
 DECOMMISSION = "its executors finish their tasks, and hand their data to the other workers"
@@ -52,6 +55,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
     if not (spark := topology.spark):
         return
     masters, workers, _ = members(topology)
+    keeper = topology.coordination.get(spark.coordination or "")
     clients = (
         DrillClient("spark master", "spark.drill_master", nodes=spark.clients),
         DrillClient("spark jobs", "spark.drill_jobs", nodes=spark.clients, start_seconds=180),
@@ -64,6 +68,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
         clients=clients,
         leader=lambda document: STATUS.of(document)["active"],
         needs_force="" if len(spark.masters) > 1 else "it has only one master",
+        takeover_seconds=min(SESSION_SECONDS, keeper.max_session // SECOND) if keeper else 0,
     )
     yield DrillTarget(
         "spark/workers",

@@ -16,6 +16,7 @@ from cluster_cli.services.zabbix.rules import rules
 from cluster_cli.services.zabbix.status import STATUS, WORKING
 from cluster_cli.services.zabbix.variables import agent_vars, hosts_vars, server_vars
 from cluster_cli.topology import by_node
+from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 from cluster_cli.topology.zabbix import ACCOUNT
@@ -65,8 +66,8 @@ def members(topology: Topology) -> Iterator[Members]:
 
 def drills(topology: Topology) -> Iterator[DrillTarget]:
     """Yield the servers. The client hands them values, and waits until each is in the database."""
-    if nodes := server_nodes(topology):
-        settings = {"host": server_host(topology)}
+    if topology.zabbix and (server := topology.zabbix.server):
+        nodes, settings = server_nodes(topology), {"host": server_host(topology)}
         client = DrillClient(
             "zabbix values", "zabbix.drill", settings, nodes=nodes, writes=True, copies=nodes, start_seconds=20
         )
@@ -79,6 +80,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             leader=lambda document: STATUS.of(document)["active"],
             needs_force="" if len(nodes) > 1 else "it has one server",
             not_survived={"port-blocked": "a server stays active as long as it reaches the database"},
+            takeover_seconds=server.failover_delay // SECOND,
         )
 
 

@@ -19,5 +19,5 @@ databases:
       zabbix: {schemas: [zabbix], rights: owner}
     settings: {log_bin_trust_function_creators: true}
 zabbix:
-  server: {nodes: [n1, n2], database: main, through: edge}
+  server: {nodes: [n1, n2], database: main, through: edge, failover_delay: 10s}
 monitoring: {nodes: [n3], interval: 10s}
