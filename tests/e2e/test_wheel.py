@@ -11,7 +11,8 @@ import pytest
 
 from .conftest import remove_earlier_labs
 from .support.command import CHECKOUT, Done, cluster
-from .support.lean import DRILL, only_in_drills
+from .support.data_tier import only_in_drills
+from .support.lean import DRILL
 
 TOPOLOGY = """\
 name: installed
