@@ -549,7 +549,9 @@ CASES: tuple[Case, ...] = (
         {"server": "namenode"},
     ),
     Case("CephNoQuorum", *single_series("cluster_ceph_has_quorum", 0, 1)),
-    Case("CephDataUnavailable", *single_series("cluster_ceph_placement_groups", 2, 0, state="inactive")[:2], {}),
+    Case(
+        "CephDataUnavailable", *single_series("cluster_ceph_placement_groups", 2, 0, state="inactive")[:2], {}, "2"
+    ),
     Case("CephDiskDown", *single_series("cluster_ceph_osd_up", 0, 1, node="c1", osd="0")),
     Case(
         "CephAlmostFull",
@@ -565,13 +567,14 @@ CASES: tuple[Case, ...] = (
     ),
     Case("HadoopServerDown", *single_series("cluster_hadoop_server_up", 0, 1, node="w1", server="datanode")),
     Case("HdfsSafeMode", *single_series("cluster_hadoop_safe_mode", 1, 0)),
-    Case("HdfsBlocksMissing", *single_series("cluster_hadoop_missing_blocks", 2, 0)),
-    Case("HdfsCopiesLacking", *single_series("cluster_hadoop_blocks_lacking_copies", 2, 0)),
+    Case("HdfsBlocksMissing", *single_series("cluster_hadoop_missing_blocks", 2, 0, summary_value="2")),
+    Case("HdfsCopiesLacking", *single_series("cluster_hadoop_blocks_lacking_copies", 2, 0, summary_value="2")),
     Case(
         "HdfsFilling",
         {"cluster_hadoop_used_bytes": constant(90), "cluster_hadoop_free_bytes": constant(10)},
         {"cluster_hadoop_used_bytes": constant(50), "cluster_hadoop_free_bytes": constant(50)},
         {},
+        "90",
     ),
     Case(
         "KubernetesApiDown",
@@ -601,6 +604,7 @@ CASES: tuple[Case, ...] = (
             OWN_CERTIFICATE.format("end"): constant(65 * 86400),
         },
         {"instance": "n1", "name": "kubernetes-admin"},
+        "4d 23h 53m 0s",
     ),
     Case(
         "SparkNoActiveMaster",
