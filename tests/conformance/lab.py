@@ -144,7 +144,9 @@ class Lab:
         self.settle()
         path = self.stack.folder / "topology.yml"
         sections = yaml.safe_load(path.read_text())
-        path.write_text(yaml.safe_dump({key: sections[key] for key in MACHINE_SECTIONS if key in sections}))
+        path.write_text(
+            yaml.safe_dump({key: sections[key] for key in MACHINE_SECTIONS if key in sections}, sort_keys=False)
+        )
         self.run("up", "--yes", "--no-verify")
 
 
