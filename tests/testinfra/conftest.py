@@ -17,7 +17,7 @@ The tests read the results of COLLECT from the fixture `observed`, and those of 
 """
 
 import os
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
@@ -193,6 +193,19 @@ def inventory(pytestconfig: pytest.Config) -> Inventory:
 def observed_on(request: pytest.FixtureRequest):  # noqa: ANN201
     """Return a function that returns the results of this module's COLLECT on a node."""
     return partial(results_on, request)
+
+
+@pytest.fixture
+def observed_on_all(request: pytest.FixtureRequest) -> Callable[[Iterable[str]], list[Mapping[str, Outcome]]]:
+    """Return a function like `observed_on` for several nodes. It skips the test unless all are being verified."""
+
+    def results(names: Iterable[str]) -> list[Mapping[str, Outcome]]:
+        found = {name: results_on(request, name) for name in names}
+        if others := [name for name, rows in found.items() if not rows]:
+            pytest.skip(f"it also needs {', '.join(others)}")
+        return list(found.values())
+
+    return results
 
 
 @pytest.fixture

@@ -16,11 +16,6 @@ COLLECT = {
 }
 
 
-def states(node, observed_on, server):
-    """Return what each node of a kind of server reports."""
-    return [json.loads(observed_on(name)["status"].stdout or "{}") for name in node.vars["hadoop_nodes"][server]]
-
-
 def test_servers_run_confined_and_start_at_boot(node, observed):
     for server in node.vars["hadoop_servers"]:
         assert observed[server].stdout.split() == ["active", "enabled"], server
@@ -33,9 +28,11 @@ def test_servers_answer(observed):
 
 
 @pytest.mark.parametrize(("manager", "server"), [("namenode", "datanode"), ("resourcemanager", "nodemanager")])
-def test_one_server_is_active_and_knows_this_node(node, observed_on, manager, server):
+def test_one_server_is_active_and_knows_this_node(node, observed_on_all, manager, server):
     if {manager, server} & {*node.vars["hadoop_servers"]}:
-        active = [state for state in states(node, observed_on, manager) if state.get(manager) == "active"]
+        managers = observed_on_all(node.vars["hadoop_nodes"][manager])
+        states = [json.loads(results["status"].stdout or "{}") for results in managers]
+        active = [state for state in states if state.get(manager) == "active"]
         assert len(active) == 1, f"{len(active)} {manager}s are active"
         if server in node.vars["hadoop_servers"]:
             assert active[0][f"{server}s"].get(node.name) in ("up", "decommissioned")

@@ -30,9 +30,9 @@ def test_pages_answer_over_tls(observed):
     assert [server for server in SERVERS if server in state and not state[server]] == []
 
 
-def test_one_master_is_active_and_has_this_worker(node, inventory, observed_on):
+def test_one_master_is_active_and_has_this_worker(node, inventory, observed_on_all):
     masters = [host.name for host in inventory.group("spark") if "master" in host.vars["spark_servers"]]
-    states = [json.loads(observed_on(name)["status"].stdout or "{}") for name in masters]
+    states = [json.loads(results["status"].stdout or "{}") for results in observed_on_all(masters)]
     active = [state for state in states if state.get("master") == "active"]
     assert len(active) == 1, dict(zip(masters, states, strict=True))
     if "worker" in node.vars["spark_servers"]:
