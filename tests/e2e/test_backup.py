@@ -284,6 +284,8 @@ def test_one_table_is_restored_beside_the_live_one(shop: Shop, backups: Backups)
             assert cursor.fetchall() == expected[name]
             cursor.execute("SELECT * FROM sold ORDER BY id")
             assert cursor.fetchall() == ((7, 2), (8, 2))
+    shop.execute("INSERT INTO sold VALUES (9, 1)")  # the backup node has not fetched this yet
+    assert backups.cli("restore", "main", "--table", "shop.sold", "-o", "json").json["rows"] == 3
 
 
 def test_a_restore_is_undone_and_confirmed(shop: Shop, backups: Backups) -> None:

@@ -40,7 +40,11 @@ def database_lines(workspace: Workspace, request: RestoreRequest, restored: Rest
     if request.action == "undo":
         return (f"{restored.database} has its previous data again",)
     if "table" in restored.result:
-        return (f"{restored.result['table']} has {restored.result['rows']} rows, as of {restored.result['to']}",)
+        shell = command_line(workspace, f"db shell {restored.database}")
+        return (
+            f"{restored.result['table']} has {restored.result['rows']} rows, as of {restored.result['to']}",
+            f"next: copy the rows back, or rename the table and add its foreign keys and triggers: {shell}",
+        )
     if request.action == "cluster":
         return (
             f"{restored.database} was restored to {restored.result['to']}",

@@ -8,7 +8,7 @@ from subprocess import DEVNULL
 from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
-from cluster_cli.control.backup_nodes import run_unit, selected_databases, ssh_run
+from cluster_cli.control.backup_nodes import fetch_binlogs, run_unit, selected_databases, ssh_run
 from cluster_cli.control.database.exchange import start_piped
 from cluster_cli.control.database.live import CLIENTS, LiveDatabase
 from cluster_cli.control.database.shell import find_writer
@@ -57,6 +57,8 @@ def restore_table(workspace: Workspace, request: RestoreRequest, name: str) -> R
     schema, table = split_name(name, workspace.topology.databases[database].schemas)
     new_table = new_table_name(table, "restored", datetime.now(UTC))
     restore_point = node_request(request)
+    if not (request.at or request.backup or (fetched := fetch_binlogs(source, database))["ok"]):
+        tell(f"warning: the latest writes will be missing: {fetched['why']}")
     plan = plan_on_node(source, database, restore_point)
     tell(*plan_lines(plan), f"to: {schema}.{new_table}")
     if request.dry:
@@ -128,7 +130,9 @@ def copy_table(servers: Servers, name: tuple[str, str], new_table: str) -> int:
     )
     if on_source(TABLE_TYPE_QUERY.format(quote_literal(schema), quote_literal(table))) != ["BASE TABLE"]:
         raise ClusterError(
-            f"there was no table {schema}.{table} at that time", where=source.name, hint="choose another time"
+            f"there was no table {schema}.{table} at that time",
+            where=source.name,
+            hint=f"choose another time with --at; for a dropped table, add --before-query 'drop table.*{table}'",
         )
     if not on_target(f"SELECT 1 FROM information_schema.schemata WHERE schema_name = {quote_literal(schema)}"):
         raise ClusterError(
