@@ -81,4 +81,5 @@ def command(context: click.Context, cluster: Path, merged: bool, output: str) ->
             f"{workspace.paths.topology} is valid: cluster {workspace.topology.name}, "
             f"{len(workspace.topology.nodes)} nodes, provider {workspace.topology.provider}"
         )
-        click.echo(f"next: cluster up {cluster}", err=True)
+        verb = "up" if workspace.topology.traits.creates_nodes else "plan"
+        click.echo(f"next: cluster {verb} {cluster}", err=True)

@@ -34,6 +34,7 @@ from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_command
 
+STEPS = "the other nodes take over; the new machine of {} gets its services, copies their data, and is verified"
 DELETION_WARNING = "this deletes {} with its disks"
 MACHINE_WARNING = "the new machine becomes {}, and the services are uninstalled from the old one if it answers"
 
@@ -71,6 +72,7 @@ def replace_node(options: Replacement) -> Replaced:
     result = Replaced("replace", [node], timeline=timeline.rows)
     if changed.diff:
         report_diff(changed, result)
+    tell(f"steps: {STEPS.format(node)}")
     impact = "; ".join(client_effects(workspace.topology, document, node)) or "notice nothing"
     tell(f"clients: {impact}")
     lost = ", ".join(data_only_on_node(workspace.topology, node))
