@@ -38,6 +38,8 @@ def main() -> None:
         rc, out, err = module.run_command(["systemctl", "disable", "--now", name])
         if rc != 0:
             module.fail_json(msg=f"cannot stop and disable {name}: {(err or out).strip()}")
+        # A server can end with an error, if what it needs has ended first. It must not stay listed as failed.
+        module.run_command(["systemctl", "reset-failed", name])
     before = "".join(f"{name}\n" for name in names)
     header = "active or enabled units"
     diff = {"before_header": header, "after_header": header, "before": before, "after": ""}
