@@ -266,6 +266,5 @@ def run_stages(
                 stage(job)
             seconds[name] = round(monotonic() - stage_start, 1)
     total = round(monotonic() - start_time, 1)
-    tell(", ".join(f"{name} {duration:.1f} s" for name, duration in seconds.items()) + f": {total:.1f} s")
     result = {"to": note.to, "seed": note.seed, "stages": seconds, "seconds": total, **job.results}
     return RestoreResult(live.name, note.source, False, result)

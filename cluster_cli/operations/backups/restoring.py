@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any, Literal
 
 from cluster_cli.base.caller import tell
+from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
@@ -192,7 +193,7 @@ def plan_on_node(
 def plan_lines(plan: Mapping[str, Any]) -> tuple[str, ...]:
     """Return text lines that tell the user which backups a restore uses."""
     backups, log_count = plan["copies"], len(plan["binlogs"])
-    logs_text = f", then {log_count} backups of binary logs" if log_count else ""
+    logs_text = f", then {count(log_count, 'backup')} of binary logs" if log_count else ""
     later = plan.get("later")  # an older version of the backup program does not send this key
     extra_lines = (
         (f"not applied: {later} later backups of binary logs; --at selects a later state",) if later else ()
