@@ -43,8 +43,8 @@ if TYPE_CHECKING:
     "--recovery-sheet",
     "saved",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="With --restore-from: the file that `cluster backup keys --print --write FILE` wrote. Default: prompt for "
-    "the keys.",
+    help="With --restore-from: the file that `cluster backup keys --print --write FILE` wrote. Default: prompt "
+    "for the keys.",
 )
 @click.option(
     "--replace-services",

@@ -23,7 +23,7 @@ class AlertCheck:
     Attributes:
         names: The expected alerts that were pending or firing during the drill.
         missing: An error message if no expected alert was raised, otherwise "". Such an error fails the drill.
-        unchecked: A remark for the user if the fault was too short to raise an alert reliably. Otherwise "".
+        unchecked: A remark for the user if the monitoring could not reliably notice the fault. Otherwise "".
     """
 
     names: tuple[str, ...] = ()
@@ -57,6 +57,8 @@ def check_alerts(
         return AlertCheck(tuple(names))
     if end_time - start_time < (needed := min_detectable_seconds(workspace.topology, fault)):
         return AlertCheck(unchecked=f"alerts were not checked: monitoring needs {needed} s to notice this fault")
+    if "NodeDown" in fault.alerts and {*workspace.topology.monitoring.nodes} <= {*nodes}:
+        return AlertCheck(unchecked="alerts were not checked: no monitoring node was left to notice this fault")
     return AlertCheck(missing=f"no alert detected the fault: expected {' or '.join(fault.alerts)}")
 
 

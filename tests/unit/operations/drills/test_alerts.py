@@ -36,6 +36,8 @@ def test_an_expected_alert_is_required(monkeypatch: pytest.MonkeyPatch) -> None:
     assert check_alerts(workspace, fault, ["a"], 100, 100 + duration) == AlertCheck(("NodeDown",))
     set_alerts()
     assert "expected NodeDown" in check_alerts(workspace, fault, ["a"], 100, 100 + duration).missing
+    unwatched = check_alerts(workspace, fault, ["a", "b"], 100, 100 + duration)
+    assert (unwatched.missing, "no monitoring node was left" in unwatched.unchecked) == ("", True)
     too_short = check_alerts(workspace, fault, ["a"], 100, 99 + duration)
     assert too_short == AlertCheck(
         unchecked=f"alerts were not checked: monitoring needs {duration} s to notice this fault"
