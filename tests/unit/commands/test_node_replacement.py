@@ -55,7 +55,9 @@ def test_a_node_gets_another_release(tmp_path: Path, turns: list[str]) -> None:
 def test_a_dry_run_changes_nothing(tmp_path: Path, turns: list[str]) -> None:
     result = run_replace(tmp_path, "db3", "--dry-run")
     assert (result.exit_code, turns) == (0, [])
-    assert result.stderr == "clients: notice nothing\nnext: the same command without --dry-run\n"
+    steps, *rest = result.stderr.splitlines()
+    assert "the new machine of db3 gets its services" in steps
+    assert rest == ["clients: notice nothing", "next: the same command without --dry-run"]
 
 
 @pytest.mark.parametrize(
