@@ -30,6 +30,7 @@ ZONEINFO_DIR = "/usr/share/zoneinfo"
 MB = 1024 * 1024
 MIN_INODES = 5000
 UNIT_FILES = "/etc/systemd/system"
+OTHER_KINDS = (".target", ".timer")  # a unit's name without such an ending is that of a service
 MANAGED_FILES_RECORD = "/var/lib/cluster/files.json"  # all files that `cluster` has written
 # Units that are stopped if a node no longer needs them. Units that receive client traffic come first. A service
 # definition in cluster_cli can name more units in its `stop_if_removed`. Database servers are not listed, because
@@ -357,7 +358,7 @@ def unit_instances(unit: str) -> list[str]:
 def is_managed(unit: str, managed_paths: Iterable[str]) -> bool:
     """Return whether `cluster` has written a unit file or a drop-in for the unit or for its template."""
     names = {unit, f"{unit.partition('@')[0]}@"} if "@" in unit else {unit}
-    prefixes = tuple(f"{UNIT_FILES}/{name}{'' if name.endswith('.target') else '.service'}" for name in names)
+    prefixes = tuple(f"{UNIT_FILES}/{name}{'' if name.endswith(OTHER_KINDS) else '.service'}" for name in names)
     return any(path.startswith(prefixes) for path in managed_paths)
 
 

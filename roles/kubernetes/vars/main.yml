@@ -39,6 +39,9 @@ __kubernetes_files:
     content: "{{ lookup('cluster.core.template', 'containerd.toml.j2') }}"
   - path: /etc/sysctl.d/70-cluster-kubernetes.conf
     content: "# Written by cluster.\nnet.ipv4.ip_forward = 1\n"
+  # This file also tells the role base to stop containerd on a node that has left Kubernetes.
+  - path: /etc/systemd/system/containerd.service.d/40-cluster.conf
+    content: "# Written by cluster. Pods keep running while containerd restarts.\n[Service]\nKillMode=process\n"
   - path: /etc/systemd/system/kubelet.service
     content: "{{ lookup('cluster.core.template', 'kubelet.service.j2') }}"
   - path: /etc/systemd/system/cluster-pods.service

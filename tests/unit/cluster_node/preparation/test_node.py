@@ -139,3 +139,9 @@ def test_unneeded_units_are_found(monkeypatch: pytest.MonkeyPatch, wanted: list[
     monkeypatch.setattr(node, "run", fake_run)
     monkeypatch.setattr(node, "read_text", lambda _: json.dumps(MANAGED_FILES))
     assert node.unneeded_units(wanted) == ended
+
+
+def test_an_unneeded_timer_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(node, "run", lambda *_: (0, "enabled\n", ""))
+    monkeypatch.setattr(node, "read_text", lambda _: json.dumps({f"{UNITS}/renew.timer": "1"}))
+    assert node.unneeded_units(["haproxy"], ["renew.timer", "theirs.timer"]) == ["renew.timer"]
