@@ -26,7 +26,7 @@ COMMAND_TIMEOUT = 1500  # limit in seconds for a command on a busy machine
 # Rotate only one secret to save time, because each rotation applies the topology three times. test_rotation.py
 # rotates other secrets.
 ROTATED_SECRETS = ("ntp_key",)
-BROKEN_PATH = "/etc/chrony/cluster.keys"  # a test puts a directory here, so that the Ansible module crashes
+BROKEN_PATH = "/etc/chrony/cluster.keys"  # a test puts a directory with files here, so that the task fails
 
 
 @dataclass
@@ -94,9 +94,9 @@ def evidence(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Evidence]:
 def cause_task_failure(collected: Evidence) -> None:
     """Make an Ansible task that uses secrets fail."""
     node = collected.containers[0]
-    run_in_container(node, ["sh", "-c", f"mv {BROKEN_PATH} {BROKEN_PATH}.aside && mkdir {BROKEN_PATH}"])
+    run_in_container(node, ["sh", "-c", f"mv {BROKEN_PATH} {BROKEN_PATH}.aside && cp -r /etc/skel {BROKEN_PATH}"])
     collected.run("failing", "up", collected.folder, "--only", "ntp")
-    run_in_container(node, ["sh", "-c", f"rmdir {BROKEN_PATH}; mv {BROKEN_PATH}.aside {BROKEN_PATH}"])
+    run_in_container(node, ["sh", "-c", f"rm -r {BROKEN_PATH}; mv {BROKEN_PATH}.aside {BROKEN_PATH}"])
 
 
 def rotate(collected: Evidence, name: str) -> None:
