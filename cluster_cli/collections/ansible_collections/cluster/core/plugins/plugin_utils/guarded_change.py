@@ -86,6 +86,7 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
         deadline = time.monotonic() + rollback
         confirmation = {"step": "confirm", "token": loaded["token"], "caller": loaded["caller"]}
         while True:
+            began = time.monotonic()
             try:
                 # `caller` is empty if the module did not run over SSH. The node is then the control machine
                 # itself, and cannot become unreachable.
@@ -94,7 +95,8 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
                 result = self._call(task_vars, **confirmation)
                 break
             except AnsibleConnectionFailure as error:
-                if time.monotonic() > deadline + GRACE_SECONDS:
+                # An attempt that began before the rollback proves nothing: TCP waits ever longer between its tries.
+                if began > deadline and time.monotonic() > deadline + GRACE_SECONDS:
                     return {
                         "failed": True,
                         "msg": self.unreachable_message(loaded["caller"], rollback, str(error)),
