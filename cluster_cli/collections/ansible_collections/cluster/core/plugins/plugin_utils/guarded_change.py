@@ -95,7 +95,7 @@ class GuardedChange(ActionBase):  # type: ignore[misc]
                 result = self._call(task_vars, **confirmation)
                 break
             except AnsibleConnectionFailure as error:
-                # An attempt that began before the rollback proves nothing: TCP waits ever longer between its tries.
+                # An attempt from before the rollback proves nothing: TCP waits ever longer between its tries.
                 if began > deadline and time.monotonic() > deadline + GRACE_SECONDS:
                     return {
                         "failed": True,
