@@ -119,6 +119,7 @@ class DrillTarget:
         not_survived: The faults that the service does not tolerate, as {name of the fault: reason}.
         takeover_seconds: How long the service waits for a silent node by its settings, before another takes over.
             A fault lasts that much longer. Leave it 0 if the wait is a few seconds at most.
+        restarts_nodes: Whether the service itself starts a failed node again, so that a fault can end early.
         only_process: Whether to skip the faults that affect a whole node or its network.
         only_node: The one node that gets the faults, if the target has none but those of `control`.
         clients_wait: Whether the service's clients queue their data until one of its nodes is available again. If
@@ -153,6 +154,7 @@ class DrillTarget:
     needs_force: str = ""
     not_survived: Mapping[str, str] = field(default_factory=dict, hash=False)
     takeover_seconds: int = 0
+    restarts_nodes: bool = False
     only_process: bool = False
     only_node: str = ""
     clients_wait: bool = False

@@ -9,6 +9,7 @@ from urllib.parse import quote
 
 from cluster_cli.control.faults import Fault
 from cluster_cli.nodes import monitoring
+from cluster_cli.operations.drills.catalogue import all_targets
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
@@ -59,6 +60,9 @@ def check_alerts(
         return AlertCheck(unchecked=f"alerts were not checked: monitoring needs {needed} s to notice this fault")
     if "NodeDown" in fault.alerts and {*workspace.topology.monitoring.nodes} <= {*nodes}:
         return AlertCheck(unchecked="alerts were not checked: no monitoring node was left to notice this fault")
+    restarted = {node for row in all_targets(workspace.topology) if row.restarts_nodes for node in row.nodes}
+    if "NodeDown" in fault.alerts and {*nodes} <= restarted:
+        return AlertCheck(unchecked="no alert fired: fencing can restart a node before monitoring misses it")
     return AlertCheck(missing=f"no alert detected the fault: expected {' or '.join(fault.alerts)}")
 
 

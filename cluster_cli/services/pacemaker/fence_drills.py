@@ -66,5 +66,6 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             not_survived={FAULT: "Pacemaker then switches the node off, and you must start it"}
             if stays_off
             else {},
+            restarts_nodes=pacemaker.fencing.action == "reboot",
             only_node=proof.node,
         )

@@ -45,3 +45,20 @@ def test_an_expected_alert_is_required(monkeypatch: pytest.MonkeyPatch) -> None:
     assert (
         check_alerts(workspace, BY_NAME["process-killed"], ["a"], 100, 200) == AlertCheck()
     )  # the process restarts at once
+
+
+@pytest.mark.parametrize(
+    ("action", "node", "is_required"), [("reboot", "a", False), ("reboot", "c", True), ("off", "a", True)]
+)
+def test_a_node_that_fencing_restarts_can_be_back_before_an_alert(monkeypatch, action, node, is_required):
+    topology = parse(f"""
+name: shop
+provider: podman
+nodes: {{a: {{}}, b: {{}}, c: {{}}}}
+monitoring: {{nodes: [b]}}
+pacemaker: {{nodes: [a, b], quorum_device: c, fencing: {{ipmi: {{}}, action: "{action}"}}}}
+""")
+    silence = {"b": Outcome(0, json.dumps({"data": {"result": []}}), "")}
+    monkeypatch.setattr(monitoring, "query", lambda *_, **__: silence)
+    check = check_alerts(Workspace(topology, None), BY_NAME["node-killed"], [node], 100, 200)
+    assert (bool(check.missing), "fencing" in check.unchecked) == (is_required, not is_required)
