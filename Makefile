@@ -14,7 +14,7 @@ help:
 	@echo "make test-all     run every group, for hours; it continues after an interruption. GROUP=NAME runs one"
 	@echo "make conformance  run the conformance suite on another system: IMAGE=ubuntu:24.04 RELEASE=noble"
 	@echo "make audit        run security auditors, and search for leaked secrets"
-	@echo "make bench        compare with other tools, and report outages and other times"
+	@echo "make bench        measure set-up and outages on an idle machine, and write the page of figures"
 	@echo "make defects      check whether the tests catch planted defects"
 	@echo "also: setup lint unit molecule e2e drill drill-roles docs"
 
@@ -64,7 +64,7 @@ audit: setup
 	@scripts/audit
 
 bench: setup
-	@set -f; $(if $(GROUP),,scripts/bench &&) $(BIN)/python -m tests.bench.figures $(GROUP)
+	@set -f; $(BIN)/python -m $(if $(GROUP),tests.bench.figures $(GROUP),tests.bench.run)
 
 docs: setup
 	@$(BIN)/python -m cluster_cli.commands.reference

@@ -1,1 +1,1 @@
-"""Compare `cluster up` with a shell script, pyinfra and `ansible-playbook` on the same nodes: `make bench`."""
+"""The measurements of `make bench`. The package itself compares `cluster up` with other tools."""

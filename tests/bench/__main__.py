@@ -22,6 +22,7 @@ from pathlib import Path
 from tests.bench.rounds import Round, measure_round
 from tests.bench.table import format_table
 from tests.bench.tools import TOOLS, Cluster, Shell, Tool
+from tests.figures import report
 
 
 def select_tools(names: Sequence[str]) -> list[type[Tool]]:
@@ -46,7 +47,7 @@ def main(round_count: int, tools: list[type[Tool]]) -> None:
         try:
             for usages in rounds:
                 for (kind, name), usage in measure_round([tool(folder) for tool in tools]):
-                    print(f"{name}, {kind}: {usage}", flush=True)
+                    report(f"{name}, {kind}", usage.wall, "s")
                     usages[kind, name] = usage
         finally:
             print("", *format_table(rounds, [tool.name for tool in tools]), sep="\n")

@@ -1,6 +1,8 @@
-"""Run the drills that measure something, and show each figure beside its aim.
+"""Run groups of tests, and show each figure that they report beside its aim.
 
-Usage: python -m tests.bench.figures [GROUP ...]
+Usage: python -m tests.bench.figures GROUP ...
+
+Name drills. Other groups take shortcuts, which change the figures.
 """
 
 import json
@@ -15,14 +17,6 @@ from statistics import median
 
 from tests.figures import FILE_VARIABLE
 from tests.paths import ROOT
-from tests.runner.catalogue import named_groups, read
-from tests.runner.files import with_support
-
-
-def measuring_groups() -> list[str]:
-    """Return the drills that report figures. Other groups take shortcuts, which would change the figures."""
-    drills = named_groups(["drill"])
-    return [group.name for group in drills if any("tests.figures" in read(f) for f in with_support(group.tests))]
 
 
 def table(lines: Iterable[str]) -> Iterator[str]:
@@ -40,9 +34,7 @@ def main(groups: list[str]) -> int:
     signal.signal(signal.SIGINT, lambda *_: None)  # the runner removes its labs, and the figures so far are shown
     with tempfile.NamedTemporaryFile("r", encoding="utf-8") as file:
         env = os.environ | {FILE_VARIABLE: file.name, "JOBS": "1"}
-        code = subprocess.run(
-            ["scripts/test", *(groups or measuring_groups())], cwd=ROOT, env=env, check=False
-        ).returncode
+        code = subprocess.run(["scripts/test", *groups], cwd=ROOT, env=env, check=False).returncode
         print("\n=== figures", *table(file), sep="\n")
     return code
 

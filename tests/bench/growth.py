@@ -8,7 +8,7 @@ lab, which gets more nodes for each size.
 import os
 import sys
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 from statistics import median
@@ -16,6 +16,7 @@ from statistics import median
 from cluster_cli.render.workspace import Workspace
 from tests.bench.tools import BIN, run_checked
 from tests.bench.usage import measure
+from tests.figures import report
 
 TOPOLOGY = """name: growth
 provider: podman
@@ -32,11 +33,11 @@ web: {shop: {nodes: ["web[01:LAST]"]}}
 """
 BALANCERS = 2
 ROUNDS = 3
-COMMANDS = ("plan", "up --no-verify", "up")
+COMMANDS = ("plan", "up")
 
 
-def measure_size(folder: Path, nodes: int) -> Iterator[str]:
-    """Bring the lab to this number of nodes, and yield the median times of runs without changes."""
+def measure_size(folder: Path, nodes: int) -> None:
+    """Bring the lab to this number of nodes, and report the median times of runs without changes."""
     (folder / "topology.yml").write_text(TOPOLOGY.replace("LAST", f"{nodes - BALANCERS:02}"))
     run_checked(BIN / "cluster", "up", folder, "--yes")
     hosts = Workspace.open(folder).inventory.hosts
@@ -44,20 +45,19 @@ def measure_size(folder: Path, nodes: int) -> Iterator[str]:
         run = partial(run_checked, BIN / "cluster", *command.split(), folder)
         usages = [measure(hosts, run) for _ in range(ROUNDS)]
         wall, cpu_time = median(usage.wall for usage in usages), median(usage.own for usage in usages)
-        busy = "  busy machine" if any(usage.busy for usage in usages) else ""
-        yield f"{nodes:5}  {command:14} {wall:6.1f} s {cpu_time:7.1f} s {cpu_time / nodes:6.2f} s{busy}"
+        report(f"{command}, {nodes} nodes", wall, "s")
+        report(f"{command}, {nodes} nodes: processor time", cpu_time, "s")
 
 
 def main(sizes: Sequence[int]) -> None:
-    """Print a table for all sizes, and remove the lab."""
+    """Measure all sizes, and remove the lab."""
     with tempfile.TemporaryDirectory(prefix="cluster-growth-") as temp_dir:
         os.environ |= {"XDG_STATE_HOME": f"{temp_dir}/state", "XDG_CONFIG_HOME": f"{temp_dir}/config"}
         folder = Path(temp_dir) / "growth"
         folder.mkdir()
-        print(f"nodes  {'command':14} {'time':>8} processor per node", flush=True)
         try:
             for nodes in sorted(sizes):
-                print(*measure_size(folder, nodes), sep="\n", flush=True)
+                measure_size(folder, nodes)
         finally:
             run_checked(BIN / "cluster", "down", folder, "--yes")
 

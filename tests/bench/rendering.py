@@ -12,6 +12,7 @@ from pathlib import Path
 from statistics import median
 from time import monotonic
 
+from tests.figures import report
 from tests.unit.render.fleet import fleet
 
 ROUNDS = 5
@@ -34,13 +35,13 @@ def measure_round(topology: Path) -> tuple[float, float]:
 
 def main(sizes: Sequence[int]) -> None:
     """Print the median time and the highest peak memory for each size."""
-    print("nodes      time   memory")
     with tempfile.TemporaryDirectory(prefix="cluster-rendering-") as temp_dir:
         topology = Path(temp_dir) / "topology.yml"
         for nodes in sizes:
             topology.write_text(fleet(nodes))
             seconds, megabytes = zip(*(measure_round(topology) for _ in range(ROUNDS)), strict=True)
-            print(f"{nodes:5}  {median(seconds):6.1f} s {max(megabytes):5.0f} MB", flush=True)
+            report(f"time, {nodes} nodes", median(seconds), "s")
+            report(f"memory, {nodes} nodes", max(megabytes), "MB")
 
 
 if __name__ == "__main__":

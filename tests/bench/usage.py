@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 from resource import RUSAGE_CHILDREN, getrusage
-from time import monotonic
+from time import monotonic, sleep
 
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
@@ -45,6 +45,13 @@ def measure(hosts: Iterable[Host], work: Callable[[], None]) -> Usage:
     work()
     wall, machine = monotonic() - start_time, machine_cpu_seconds() - machine
     return Usage(wall, tool_cpu_seconds(hosts) - before, machine)
+
+
+def is_idle(seconds: float = 2) -> bool:
+    """Watch the machine, and return whether its programs use at most a tenth of the processors."""
+    before = machine_cpu_seconds()
+    sleep(seconds)
+    return not Usage(seconds, 0, machine_cpu_seconds() - before).busy
 
 
 def tool_cpu_seconds(hosts: Iterable[Host]) -> float:

@@ -217,6 +217,9 @@ def test_monitoring_of_eleven_nodes_is_cheap(lab: Stack) -> None:
     )
     assert totals["mon1"][0] < SERVER_MEGABYTES
     assert all(megabytes < NODE_MEGABYTES for megabytes, _ in exporters.values()), exporters
+    report("monitoring node: memory", totals["mon1"][0], "MB", aim=SERVER_MEGABYTES)
+    report("monitoring node: processor", totals["mon1"][1], "% of a core")
+    report("exporters of a node: memory", max(size for size, _ in exporters.values()), "MB", aim=NODE_MEGABYTES)
     report("exporters of a node", max(used for _, used in exporters.values()), "% of a core", aim=NODE_PERCENT)
 
 

@@ -609,11 +609,10 @@ def test_duration_and_size_of_backups(shop: Shop, backups: Backups) -> None:
         isolated = backups.run("--full")
         isolated_manual = manual_backup_seconds(backups, isolated["node"])
     print(f"where nodes share no cores: {isolated['seconds']:.1f} s, by hand {isolated_manual:.1f} s")
-    print(f"full: {full['bytes'] / 1e6:.0f} MB in {full['seconds']:.1f} s, by hand {manual:.1f} s")
-    print(
-        f"after 1 %: {increment['bytes'] / 1e6:.1f} MB in {increment['seconds']:.1f} s, "
-        f"by hand {manual_increment:.1f} s"
-    )
+    for name, backup, by_hand in (("full copy", full, manual), ("incremental copy", increment, manual_increment)):
+        report(f"{name}: size", backup["bytes"] / 1e6, "MB")
+        report(f"{name}: time", backup["seconds"], "s")
+        report(f"{name}: time by hand", by_hand, "s")
     print(f"proof of {proof['bytes'] / 1e6:.0f} MB in {proof['seconds']:.1f} s: {proof['stages']}")
     print(backups.compression_report())
     report("full backup", full["seconds"] / manual, "times as long as by hand", aim=3)
@@ -653,8 +652,10 @@ def test_downtime_of_a_restore(shop: Shop, backups: Backups) -> None:
     copy = "cp -a /var/lib/mysql /var/tmp/by-hand; sync"
     timed_copy = f"s=$(date +%s.%N); {copy}; echo $(date +%s.%N) $s; rm -r /var/tmp/by-hand"
     end, start = map(float, backups.stack.on("db1", timed_copy, 600).split())
-    report(f"restore of {result['bytes'] / 1e6:.0f} MB: downtime", downtime, "s")
-    print(f"the whole restore took {result['seconds']} s, and cp {end - start:.1f} s")
+    report("restore: size", result["bytes"] / 1e6, "MB")
+    report("restore: time", result["seconds"], "s")
+    report("restore: downtime", downtime, "s")
+    report("restore: time of cp", end - start, "s")
     print(f"stages: {result['stages']}; on the backup node: {result['restored']['stages']}")
     assert shop.ids_per_node("big") == [rows] * len(shop.nodes)
 

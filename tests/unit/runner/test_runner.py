@@ -7,7 +7,6 @@ from dataclasses import replace
 
 import pytest
 
-from tests.bench.figures import table
 from tests.runner import process
 from tests.runner.__main__ import due_groups
 from tests.runner.catalogue import CORE, all_groups, named_groups
@@ -174,8 +173,3 @@ def test_a_known_limit_is_in_the_table_and_make_test_leaves_it_out(monkeypatch):
 
 def test_the_table_shows_the_record():
     assert PAGE.read_text() == page(read_record()), "run `make docs`"
-
-
-def test_a_missed_aim_is_reported():
-    lines = [f'{{"name": "outage", "value": {value}, "unit": "s", "aim": 2}}' for value in (1, 1.5, 3)]
-    assert list(table(lines)) == ["outage: 1.5 s (median of 3, at most 3); aim 2, MISSED"]

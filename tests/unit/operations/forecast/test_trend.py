@@ -2,7 +2,7 @@
 
 A series has a value every quarter of an hour, with noise. The forecast is given only the first days of the series,
 reduced to one value for each "block" of several hours.
-CLUSTER_SEEDS sets the number of series of each kind (20 by default, and 200 for docs/explanation/figures.md).
+CLUSTER_SEEDS sets the number of series of each kind (20 by default, and 200 for docs/how-to/forecast.md).
 """
 
 import math
