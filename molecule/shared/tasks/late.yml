@@ -24,3 +24,8 @@
         shows;;
       esac
   changed_when: true # the schema is new
+
+- name: Repair the replica, which has stopped receiving changes
+  ansible.builtin.include_tasks: repair.yml
+  vars:
+    drift_break: "true" # the task above has stopped it
