@@ -105,7 +105,7 @@ def effective_settings(*options: str) -> Settings:
     os.makedirs("/run/sshd", mode=0o755, exist_ok=True)
     settings: dict[str, list[str]] = {}
     for name, *words in filter(None, map(str.split, output(SSHD, "-T", "-f", CONFIG, *options).splitlines())):
-        settings.setdefault(name, []).extend(words)
+        settings.setdefault(name.lower(), []).extend(words)  # OpenSSH 10.6 prints names in mixed case
     return settings
 
 

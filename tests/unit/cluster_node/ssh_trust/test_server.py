@@ -142,3 +142,9 @@ def test_the_operator_keeps_a_login_that_the_clusters_file_allowed(
 )
 def test_a_setting_that_closes_the_callers_port_is_named(addresses: list[str], setting: str) -> None:
     assert server.closing_setting({"listenaddress": addresses}, "192.0.2.1", "22") == setting
+
+
+def test_the_names_of_settings_are_read_in_any_case(monkeypatch):
+    monkeypatch.setattr(server.os, "makedirs", lambda *_, **__: None)
+    monkeypatch.setattr(server, "output", lambda *_: "PermitRootLogin no\nallowusers Ops\n")
+    assert server.effective_settings() == {"permitrootlogin": ["no"], "allowusers": ["Ops"]}
