@@ -3,8 +3,9 @@
 import json
 import math
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Any
 from urllib.parse import quote
 
 from cluster_cli.control.faults import Fault
@@ -51,21 +52,29 @@ def check_alerts(
     instances = "|".join(["", *nodes])  # the empty name matches alerts about the whole cluster
     series = f'ALERTS{{alertname=~"{"|".join(fault.alerts)}",instance=~"{instances}"}}'
     expression = f"count by (alertname) (max_over_time({series}[{math.ceil(time.time() - start_time)}s]))"
-    path = f"/api/v1/query?query={quote(expression)}"
-    replies = monitoring.query(workspace, "prometheus", [path], description="the alerts of the drill")
-    names = sorted({name for reply in replies.values() if not reply.rc for name in alert_names(reply.stdout)})
-    if names:
+    if names := sorted({row["metric"]["alertname"] for row in query(workspace, expression)}):
         return AlertCheck(tuple(names))
     if end_time - start_time < (needed := min_detectable_seconds(workspace.topology, fault)):
         return AlertCheck(unchecked=f"alerts were not checked: monitoring needs {needed} s to notice this fault")
     if "NodeDown" in fault.alerts and {*workspace.topology.monitoring.nodes} <= {*nodes}:
         return AlertCheck(unchecked="alerts were not checked: no monitoring node was left to notice this fault")
     restarted = {node for row in all_targets(workspace.topology) if row.restarts_nodes for node in row.nodes}
-    if "NodeDown" in fault.alerts and {*nodes} <= restarted:
-        return AlertCheck(unchecked="no alert fired: fencing can restart a node before monitoring misses it")
+    if "NodeDown" in fault.alerts and {*nodes} <= restarted and was_back_at_once(workspace, nodes, start_time):
+        return AlertCheck(unchecked="no alert fired: fencing restarted the node before monitoring missed it")
     return AlertCheck(missing=f"no alert detected the fault: expected {' or '.join(fault.alerts)}")
 
 
-def alert_names(text: str) -> Iterator[str]:
-    """Yield the alert names in a Prometheus response (see "Instant queries" in its HTTP API documentation)."""
-    yield from (row["metric"]["alertname"] for row in json.loads(text)["data"]["result"])
+def was_back_at_once(workspace: Workspace, nodes: Sequence[str], start_time: float) -> bool:
+    """Return whether monitoring watches these nodes, and missed none of them long enough for a reliable alert."""
+    assert workspace.topology.monitoring
+    is_silent = f'max by (instance) (up{{instance=~"{"|".join(nodes)}"}}) == bool 0'
+    rows = query(workspace, f"sum_over_time(({is_silent})[{math.ceil(time.time() - start_time)}s:1s])")
+    limit = MIN_INTERVALS * workspace.topology.monitoring.interval / SECOND
+    return {*nodes} == {row["metric"]["instance"] for row in rows if float(row["value"][1]) < limit}
+
+
+def query(workspace: Workspace, expression: str) -> list[dict[str, Any]]:
+    """Return the rows that each Prometheus answers (see "Instant queries" in its HTTP API documentation)."""
+    path = f"/api/v1/query?query={quote(expression)}"
+    replies = monitoring.query(workspace, "prometheus", [path], description="the alerts of the drill").values()
+    return [row for reply in replies if not reply.rc for row in json.loads(reply.stdout)["data"]["result"]]

@@ -48,9 +48,16 @@ def test_an_expected_alert_is_required(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize(
-    ("action", "node", "is_required"), [("reboot", "a", False), ("reboot", "c", True), ("off", "a", True)]
+    ("action", "node", "seconds", "is_required"),
+    [
+        ("reboot", "a", 1, False),
+        ("reboot", "a", 90, True),
+        ("reboot", "a", None, True),  # monitoring does not watch the node
+        ("reboot", "c", 1, True),
+        ("off", "a", 1, True),
+    ],
 )
-def test_a_node_that_fencing_restarts_can_be_back_before_an_alert(monkeypatch, action, node, is_required):
+def test_a_node_that_fencing_restarts_can_be_back_before_an_alert(monkeypatch, action, node, seconds, is_required):
     topology = parse(f"""
 name: shop
 provider: podman
@@ -58,7 +65,11 @@ nodes: {{a: {{}}, b: {{}}, c: {{}}}}
 monitoring: {{nodes: [b]}}
 pacemaker: {{nodes: [a, b], quorum_device: c, fencing: {{ipmi: {{}}, action: "{action}"}}}}
 """)
-    silence = {"b": Outcome(0, json.dumps({"data": {"result": []}}), "")}
-    monkeypatch.setattr(monitoring, "query", lambda *_, **__: silence)
+    missed = [{"metric": {"instance": node}, "value": [0, str(seconds)]}] if seconds else []
+
+    def answer(_workspace, _program, paths, **_):
+        return {"b": Outcome(0, json.dumps({"data": {"result": [] if "ALERTS" in paths[0] else missed}}), "")}
+
+    monkeypatch.setattr(monitoring, "query", answer)
     check = check_alerts(Workspace(topology, None), BY_NAME["node-killed"], [node], 100, 200)
     assert (bool(check.missing), "fencing" in check.unchecked) == (is_required, not is_required)
