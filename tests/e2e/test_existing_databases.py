@@ -242,12 +242,18 @@ def test_a_failed_replica_stops_the_run_and_the_reason_is_shown(site: Site, mode
     del mode
     site.install_servers({"db2": "shop"})
     address = site.machines.addresses["db1"]
-    site.run("db1", f"systemd-run --unit=other python3 -m http.server 3306 --bind {address}")
+    # `up` refuses a port that is in use beforehand, so the other program starts together with the server.
+    other = f"[Service]\\nExecStart=python3 -m http.server 3306 --bind {address}\\nExecStartPost=sleep 2\\n"
+    site.run(
+        "db1",
+        f"cd /etc/systemd/system && printf '{other}' >other.service && mkdir mariadb.service.d && "
+        "printf '[Unit]\\nWants=other.service\\nAfter=other.service\\n' >mariadb.service.d/other.conf",
+    )
     failed = site.up()
     assert failed.code == REFUSED, failed
     assert "ddress already in use" in failed.err, failed
     site.run("db2", "mariadb -e 'CREATE TABLE shop.later (id INT); INSERT INTO shop.later VALUES (1)'")
-    site.run("db1", "systemctl stop other")
+    site.run("db1", "systemctl stop other && rm /etc/systemd/system/other.service && systemctl daemon-reload")
     site.converge()
     assert site.rows("shop") == {site.server.rows}
 
