@@ -58,6 +58,11 @@ def select_source(
     now the primary and a replica is usable, a replica provides a full copy instead.
     """
     sources = usable_sources(nodes)
+    if not any(state["primary"] for state in nodes.values()):
+        # Galera has no primary, but clients normally write to its first node, even if none is connected now.
+        # A node refuses schema changes near the end of a copy.
+        writer = database["nodes"][0]["name"]
+        sources.sort(key=lambda source: (nodes[source]["clients"], source.name == writer))
     base = latest_copy(backups, database["name"])
     if kind == INCREMENTAL and get_engine(database).supports_incremental and base and can_be_base(backups, base):
         replicas = [source for source in sources if not nodes[source]["primary"]]
