@@ -55,7 +55,10 @@ from .support.database_faults import (
 )
 from .support.interrupted import POINTS, REPAIRS, failover_killed, switchover_killed
 from .support.lean import with_slow_vrrp, without_hardening
+from .support.variants import chosen
 
+# Variants: galera replication group_replication
+TESTED = chosen({mode.name: mode for mode in MODES})
 VIP = "10.89.75.100"
 KILLS, KILLS_WITH_MANUAL_FAILOVER = (10, 3) if DRILL else (1, 1)  # number of kills in each mode
 SWITCHOVER_SECONDS = 2.0
@@ -124,8 +127,8 @@ under_lag = pytest.mark.parametrize("lagging", [False, True], ids=["", "under la
 def topology() -> str:
     """Return the topology with the databases of the tested modes, and their nodes."""
     document = yaml.safe_load(TOPOLOGY)
-    names = {"lb1", "lb2"} | {node for mode in MODES for node in mode.nodes}
-    document["databases"] = {mode.database: document["databases"][mode.database] for mode in MODES}
+    names = {"lb1", "lb2"} | {node for mode in TESTED for node in mode.nodes}
+    document["databases"] = {mode.database: document["databases"][mode.database] for mode in TESTED}
     document["nodes"] = {name: node for name, node in document["nodes"].items() if name in names}
     return str(yaml.safe_dump(document, sort_keys=False))
 
@@ -139,7 +142,7 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
         yield stack
 
 
-@pytest.fixture(scope="module", params=MODES, ids=lambda mode: mode.name)
+@pytest.fixture(scope="module", params=TESTED, ids=lambda mode: mode.name)
 def database(request: pytest.FixtureRequest, lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Database:
     return Database(lab, VIP, tmp_path_factory.mktemp(request.param.name), request.param)
 
@@ -344,6 +347,8 @@ def kill_all_servers(database: Database) -> None:
 
 @pytest.fixture(scope="module")
 def galera(lab: Stack, tmp_path_factory: pytest.TempPathFactory) -> Database:
+    if GALERA not in TESTED:
+        pytest.skip("this test is only for Galera")
     return Database(lab, VIP, tmp_path_factory.mktemp("only-galera"), GALERA)
 
 
@@ -602,7 +607,7 @@ def set_settings(stack: Stack, names: Iterable[str], **settings: int | str) -> N
 
 
 def test_dynamic_settings_are_applied_without_a_restart(lab: Stack, tmp_path: Path) -> None:
-    databases = [Database(lab, VIP, tmp_path, mode) for mode in MODES]
+    databases = [Database(lab, VIP, tmp_path, mode) for mode in TESTED]
     for database in databases:
         database.settle()
     before = [database.invocation_ids() for database in databases]

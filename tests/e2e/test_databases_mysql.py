@@ -1,6 +1,6 @@
 """Run tests from test_databases.py against a MySQL primary with replicas, in a separate lab.
 
-The lab of test_databases.py already has eleven nodes, and has no room for more. `make drill` runs this module.
+`make drill` runs this module.
 """
 
 from collections.abc import Iterator

@@ -28,12 +28,14 @@ from .support.data_tier import DRILL, SEED, only_in_drills
 from .support.lean import with_slow_vrrp, without_hardening
 from .support.site_topologies import EXAMPLE, MODES, SMALL, example_with
 from .support.two_sites import DATABASE_NAMES, OTHER_SITE, ROWS, TwoSites
+from .support.variants import chosen
 
+# Variants: galera group replicas mysql
 GAP_SECONDS, PROMOTION_SECONDS = 5, 60
 CYCLES = 5 if DRILL else 1
 
 
-@pytest.fixture(scope="module", params=MODES if DRILL else ["small"])
+@pytest.fixture(scope="module", params=chosen({name: name for name in MODES}) if DRILL else ["small"])
 def sites(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[TwoSites]:
     folder = lab_folder(tmp_path_factory.mktemp(f"sites-{request.param}"))
     folder.mkdir(exist_ok=True, parents=True)

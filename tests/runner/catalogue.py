@@ -7,6 +7,7 @@ from fnmatch import fnmatchcase
 from functools import cache
 
 from tests.conformance.examples import examples
+from tests.e2e.support.variants import VARIABLE
 from tests.paths import ROOT
 from tests.runner import molecule
 from tests.runner.files import declared_owners, relative, with_support
@@ -20,6 +21,7 @@ SHARED_LABS = {  # the end-to-end modules that share a lab, by the name of their
 }
 ONLY_IN_DRILLS = re.compile(r"^pytestmark = (\[\n)?.*\bonly_in_drills\b", re.MULTILINE)
 NEEDS = re.compile(r"^# Needs: (\S+)$", re.MULTILINE)
+VARIANTS = re.compile(r"^# Variants: (.+)$", re.MULTILINE)
 COMPUTING = ("tests/golden", "tests/unit/topology", "tests/unit/operations/forecast")  # tests that never wait
 # With -vv, pytest does not truncate the reasons in its summary.
 PYTEST = ("pytest", "-vv", "-s", "--durations=25", "--durations-min=10", "-p", "no:cacheprovider")
@@ -92,7 +94,11 @@ def end_to_end() -> Iterator[Group]:
         needs = tuple(NEEDS.findall("".join(map(read, files))))
         if not all(ONLY_IN_DRILLS.search(read(file)) for file in files):
             yield Group(f"e2e/{name}", short, argv, about, owns, files, needs=needs)
-        yield Group(f"drill/{name}", drill, argv, about, owns, files, {"CLUSTER_DRILL": "1"}, needs=needs)
+        variants = " ".join(VARIANTS.findall(read(files[0]))).split()
+        for number, variant in enumerate(variants or [""]):
+            env = {"CLUSTER_DRILL": "1", VARIABLE: variant}
+            suffix, note = f"-{variant}" * bool(number), f" Drill: `{variant}`." * bool(variant)
+            yield Group(f"drill/{name}{suffix}", drill, argv, about + note, owns, files, env, needs=needs)
 
 
 def read(file: str) -> str:

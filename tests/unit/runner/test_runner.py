@@ -73,9 +73,8 @@ def test_every_role_and_node_program_belongs_to_a_group_that_make_test_runs():
 def test_the_declared_owners_name_existing_groups_and_files():
     names = {g.name.replace("drill/", "e2e/") for g in all_groups()}
     assert names >= {*declared_owners(), *CORE}
-    assert not [
-        g.name for g in named_groups(["drill"]) if g.name.replace("drill/", "e2e/") not in declared_owners()
-    ]
+    modules = {g.name.replace("drill/", "e2e/").partition("-")[0] for g in named_groups(["drill"])}
+    assert modules <= {*declared_owners()}
     assert not [entry for entries in declared_owners().values() for entry in entries if not files_of(entry)]
 
 
