@@ -119,8 +119,9 @@ def test_a_disk_with_data_is_erased_only_if_it_is_named(lab: Stack) -> None:
 
 def test_no_synced_write_is_lost_with_the_power_and_the_old_primary_rejoins(lab: Stack) -> None:
     old, new = roles(lab)
+    # Emulated nodes need about a minute to take over.
     # --force, because a slow node may miss the query with which the drill checks the health again.
-    result = drill(lab, "pacemaker/web/node-killed", "--seconds", "30", "--node", old, "--force")
+    result = drill(lab, "pacemaker/web/node-killed", "--seconds", "150", "--node", old, "--force")
     assert_drills_passed(result)
     [row] = result.json["drills"]
     assert (row["nodes"], row["unmeasured"], len(row["clients"])) == ([old], {}, 2)
