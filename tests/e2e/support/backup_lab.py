@@ -38,7 +38,7 @@ with open(sys.argv[1], "r+b") as file:
 """
 SMALL_DISK = """cp -a {0} {0}.big && mount -t tmpfs -o size=2g none {0} && cp -a {0}.big/. {0}/ && rm -rf {0}.big
 chown mysql: {0} && chmod 700 {0} && mount -o remount,size=$(( $(du -sm {0} | cut -f1) + 32 ))m {0}"""
-LARGE_DISK = "mount -o remount,size=2g {0}"
+LARGE_DISK = "cp -a {0} {0}.big && umount {0} && rm -r {0} && mv {0}.big {0}"
 DIGESTS = "sha256sum /srv/site/deep/page; tar -C / --sort=name --numeric-owner -c srv/site | sha256sum"
 CREATE_SITE = f"""mkdir -p /srv/site/deep && head -c 300000 /dev/urandom > /srv/site/deep/page
 chown mysql /srv/site/deep/page && chmod 604 /srv/site/deep/page && ln -sf deep/page /srv/site/link && {DIGESTS}"""
@@ -160,7 +160,8 @@ class Backups:
             with injected_fault(self.stack, "backup/main/disk-full", self.node):
                 yield
         finally:
-            self.stack.on(self.node, LARGE_DISK.format(self.store))
+            with self.timers_stopped():
+                self.stack.on(self.node, LARGE_DISK.format(self.store), 120)
 
     @contextmanager
     def away(self) -> Iterator[None]:
