@@ -468,8 +468,9 @@ def test_an_unwritable_store_is_reported(shop: Shop, backups: Backups, trouble: 
             every=1,
         )
         assert not backups.stack.status()["healthy"]
-    listed = backups.ids("full", "incremental")
-    assert [backup_id for backup_id in before if backup_id in listed] == listed, "an incomplete backup is listed"
+        ended = time.time()  # afterwards, the drill's fault repeats its backup
+    listed = {backup["id"] for backup in backups.all() if backup["kind"] != "binlogs" and backup["at"] < ended}
+    assert listed <= {*before}, "an incomplete backup is listed"
     shop.execute(f"INSERT INTO {trouble}_store (v) VALUES ('after')")
     backups.wait_for_binlogs(time.time())
     backups.cli("backup", "verify", "main")
