@@ -17,7 +17,14 @@ from cluster_node.backup.restore_plan import choose_plan
 from cluster_node.base.errors import RefusedError
 from tests.unit.cluster_node.backup.fake_repository import FakeRepository
 
-DATABASE = {"name": "main", "engine": "mariadb", "domain": 1, "mode": "galera", "topology": "t", "nodes": ["db1"]}
+DATABASE = {
+    "name": "main",
+    "engine": "mariadb",
+    "domain": 1,
+    "mode": "galera",
+    "topology": "t",
+    "nodes": [{"name": "db1"}],
+}
 SETTINGS: Any = {"megabytes_per_second": 0, "keep": {"binlogs_seconds": 14 * 86400}}
 HOUR, GROUP, OTHER = 3600.0, "e17933a0-eb61-11f1-88da-abb6e7012816", "11111111-2222-3333-4444-555555555555"
 
