@@ -70,7 +70,8 @@ def was_back_at_once(workspace: Workspace, nodes: Sequence[str], start_time: flo
     is_silent = f'max by (instance) (up{{instance=~"{"|".join(nodes)}"}}) == bool 0'
     rows = query(workspace, f"sum_over_time(({is_silent})[{math.ceil(time.time() - start_time)}s:1s])")
     limit = MIN_INTERVALS * workspace.topology.monitoring.interval / SECOND
-    return {*nodes} == {row["metric"]["instance"] for row in rows if float(row["value"][1]) < limit}
+    watched = {row["metric"]["instance"] for row in rows}
+    return watched == {*nodes} and all(float(row["value"][1]) < limit for row in rows)
 
 
 def query(workspace: Workspace, expression: str) -> list[dict[str, Any]]:

@@ -50,11 +50,12 @@ def test_an_expected_alert_is_required(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     ("action", "node", "seconds", "is_required"),
     [
-        ("reboot", "a", 1, False),
-        ("reboot", "a", 90, True),
-        ("reboot", "a", None, True),  # monitoring does not watch the node
-        ("reboot", "c", 1, True),
-        ("off", "a", 1, True),
+        ("reboot", "a", [1], False),
+        ("reboot", "a", [90], True),
+        ("reboot", "a", [1, 90], True),  # one of two monitoring nodes missed it for long
+        ("reboot", "a", [], True),  # monitoring does not watch the node
+        ("reboot", "c", [1], True),
+        ("off", "a", [1], True),
     ],
 )
 def test_a_node_that_fencing_restarts_can_be_back_before_an_alert(monkeypatch, action, node, seconds, is_required):
@@ -65,7 +66,7 @@ nodes: {{a: {{}}, b: {{}}, c: {{}}}}
 monitoring: {{nodes: [b]}}
 pacemaker: {{nodes: [a, b], quorum_device: c, fencing: {{ipmi: {{}}, action: "{action}"}}}}
 """)
-    missed = [{"metric": {"instance": node}, "value": [0, str(seconds)]}] if seconds else []
+    missed = [{"metric": {"instance": node}, "value": [0, str(each)]} for each in seconds]
 
     def answer(_workspace, _program, paths, **_):
         return {"b": Outcome(0, json.dumps({"data": {"result": [] if "ALERTS" in paths[0] else missed}}), "")}
