@@ -123,7 +123,7 @@ def job_outcome(journal: str, *, failed: bool) -> dict[str, Any]:
     """Return the last result or error in a job's journal. The journal splits a result that exceeds 48 kB."""
     lines = journal.split("\n")
     for number, line in reversed(list(enumerate(lines))):
-        if line.startswith("error: "):
+        if line.startswith(("error: ", "not started: ")):
             return {"ok": False, "why": line.removeprefix("error: "), "result": None}
         if line.startswith('{"verb"') and not failed:
             result, _ = json.JSONDecoder().raw_decode("".join(lines[number:]))

@@ -65,7 +65,7 @@ def main() -> int:
     try:
         result = command()
     except BusyError as error:
-        print(error, file=sys.stderr)
+        print(f"not started: {error}", file=sys.stderr)
         return EXIT_BUSY
     except Exception as error:
         if not isinstance(error, RefusedError):

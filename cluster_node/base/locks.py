@@ -22,5 +22,5 @@ def hold_lock(path: str | Path, *, shared: bool = False, wait: bool = True) -> I
         try:
             flock(file, (LOCK_SH if shared else LOCK_EX) | (0 if wait else LOCK_NB))
         except BlockingIOError as error:
-            raise BusyError(f"another process holds the lock {path}") from error
+            raise BusyError(f"another process holds the lock {path}; try again when it has finished") from error
         yield
