@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from functools import partial
+from statistics import mean
 
 from cluster_cli.operations.tune.measurements import Measurements
 from cluster_cli.operations.tune.proposal import MIB, MIN_REQUESTS, Finding, Proposal, Symptom, no_memory, too_few
@@ -25,17 +26,23 @@ def mean_milliseconds(name: str, measured: Measurements) -> float:
 
 
 def findings(measured: Measurements) -> Iterator[Finding]:
-    """Yield more workers if requests wait for one on every server, although processors are free."""
+    """Yield more workers if requests wait for one, although processors are free.
+
+    With round robin, the whole queue can gather at one server. So the others need only have busy workers. If
+    they have idle ones, weights are the remedy.
+    """
     for name, web in measured.topology.web.items():
         subject, rows = f"web {name}", measured.requests_to(name)
         if (requests := sum(row.served + row.failed for row in rows.values())) < MIN_REQUESTS:
             yield too_few(subject, requests, "request", MIN_REQUESTS)
             continue
-        concurrent, use = min(row.concurrent for row in rows.values()), processor_use(measured, name)
-        if not web.php or concurrent <= web.php.workers or web.php.workers == MAX_WORKERS or (use or 0) >= BUSY:
+        concurrent, use = [row.concurrent for row in rows.values()], processor_use(measured, name)
+        if not web.php or web.php.workers == MAX_WORKERS or (use or 0) >= BUSY:
             continue
         old = web.php.workers
-        evidence = f"each server had {concurrent:.0f} or more requests in progress, for {old} workers"
+        if mean(concurrent) <= old or min(concurrent) < BUSY * old:
+            continue
+        evidence = f"a server had {mean(concurrent):.0f} requests in progress on average, for {old} workers"
         evidence += "" if use is None else f", while the processors were {100 * use:.0f} % busy"
         new = min(2 * old, MAX_WORKERS, old + int(measured.spare_memory(web.nodes) // BYTES_PER_WORKER))
         if new == old:

@@ -228,3 +228,10 @@ def test_an_option_of_apply_is_not_dropped_silently(open_cluster, capsys, option
     with pytest.raises(SystemExit, match="2"):
         main(["tune", str(open_cluster().paths.topology), option])
     assert "has no effect without --apply" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(("other", "proposed"), [(9, True), (3, False)])
+def test_a_queue_at_one_server_needs_workers_only_if_the_other_is_busy_too(open_cluster, other, proposed):
+    web = {"web1": traffic(concurrent=40), "web2": traffic(concurrent=other)}
+    kinds = [proposal.kind for proposal in look(open_cluster(), web=web).proposals]
+    assert ("workers" in kinds) == proposed
