@@ -25,7 +25,6 @@ from tests.figures import report
 
 from .conftest import Stack, running_lab
 from .support import dumps, sysbench
-from .support.backup_killed import check_killed_node_restore, check_killed_restore
 from .support.backup_lab import CHANGE_SITE, CHECK_FROM_BACKUP, CREATE_SITE, DIGESTS, Backups
 from .support.backup_points import check_random_restores
 from .support.backup_shop import Shop
@@ -381,26 +380,6 @@ def test_a_node_with_a_lost_disk_is_restored(shop: Shop, backups: Backups) -> No
 
 
 @only_in_drills
-@pytest.mark.parametrize(
-    ("stage", "after", "way"),
-    [
-        ("restore", 3.0, "again"),
-        ("restore", 8.0, "undo"),
-        ("exchange", 0.2, "undo"),
-        ("exchange", 1.5, "undo"),
-        ("start", 0.5, "again"),
-        ("start", 3.0, "undo"),
-        ("start", 6.0, "again"),
-    ],
-)
-def test_a_killed_restore_of_a_node_is_finished_or_undone(
-    shop: Shop, backups: Backups, stage: str, after: float, way: str
-) -> None:
-    """The restore is repeated or undone. Writes continue, and every node has all rows."""
-    check_killed_node_restore(shop, backups, stage, after, way)
-
-
-@only_in_drills
 def test_a_node_that_could_not_catch_up_is_not_restored(shop: Shop, backups: Backups) -> None:
     """The restore is refused if the other nodes no longer have all changes made after the last backup.
 
@@ -417,32 +396,6 @@ def test_a_node_that_could_not_catch_up_is_not_restored(shop: Shop, backups: Bac
     assert backups.stack.status()["databases"]["main"]["restore"] is None
     assert backups.stack.on("db3", "ls -d /var/lib/mysql?* || true").strip() == ""
     backups.cli("restore", "main", "--node", "db3", "--dry-run")  # the dry run fetches the missing logs
-
-
-@only_in_drills
-@pytest.mark.parametrize(
-    ("stage", "after", "way"),
-    [
-        ("restore", 1.0, "again"),
-        ("restore", 6.0, "again"),
-        ("fence", 0.5, "undo"),
-        ("fence", 1.0, "again"),
-        ("exchange", 0.5, "undo"),
-        ("exchange", 3.5, "undo"),
-        ("start", 1.0, "again"),
-        ("start", 5.0, "undo"),
-        ("start", 8.0, "again"),
-        ("open", 0.2, "again"),
-        ("fill", 1.0, "undo"),
-        ("fill", 8.0, "again"),
-        ("fill", 16.0, "undo"),
-    ],
-)
-def test_a_killed_restore_is_finished_or_undone(
-    shop: Shop, backups: Backups, stage: str, after: float, way: str
-) -> None:
-    """After a repeated restore, the nodes have the restored rows. After an undo, they have the previous rows."""
-    check_killed_restore(shop, backups, stage, after, way)
 
 
 @only_in_drills

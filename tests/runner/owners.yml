@@ -24,6 +24,7 @@ e2e/ansible_versions: [cluster_cli/collections/*/plugin_utils/*, PLUGINS/strateg
 e2e/backup: &backup [backup, backup_source, backup_files, cluster_cli/operations/backups/*, cluster_node/sent/copies.py]
 e2e/backup_mysql: *backup
 e2e/backup_mysql_replication: *backup
+e2e/backup_killed: *backup
 e2e/backup_replication: *backup
 e2e/backup_s3: *backup
 e2e/bundle: [cluster_cli/operations/bundles/*, cluster_cli/*/bundle*.py, roles/base/tasks/bundle.yml]

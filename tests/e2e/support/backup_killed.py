@@ -7,6 +7,7 @@ from cluster_node.drill.verdict import OK
 
 from .backup_lab import Backups
 from .backup_shop import Shop
+from .command import kill_during_stage
 
 ROWS, TIMEOUT = 200, 240
 UNDO = ("restore", "main", "--undo", "--yes")
@@ -29,10 +30,11 @@ def check_killed_restore(
     position, _ = shop.snapshot(table)
     shop.execute(f"INSERT INTO {table} VALUES (2)")
     args = ("restore", "main", "--to", "cluster", "--at", position, "--yes")
-    backups.run_and_kill(stage, *args, after=after)
+    killed = kill_during_stage(stage, (*args, "-C", backups.stack.folder), after)
     if recovery == "undo" and kill_undo_after is not None:
         backups.run_and_kill("start", *UNDO, after=kill_undo_after)
-    backups.cli(*(args if recovery == "again" else UNDO))
+    if killed or recovery == "undo":
+        backups.cli(*(args if recovery == "again" else UNDO))
     expected = {1} if recovery == "again" else {1, 2}
     assert shop.ids_per_node(table) == [expected] * len(shop.nodes)
     shop.execute(f"INSERT INTO {table} VALUES (3)")
@@ -40,6 +42,8 @@ def check_killed_restore(
         backups.cli("restore", "main", "--confirm", "--yes")
     backups.run("--full")
     backups.cli("backup", "verify", "main")
+    if not killed:
+        check_killed_restore(shop, backups, stage, sooner(after), recovery, kill_undo_after=kill_undo_after)
 
 
 def check_killed_node_restore(
@@ -50,8 +54,8 @@ def check_killed_node_restore(
     args = ("restore", "main", "--node", node)
     with shop.ledger(table) as ledger:
         ledger.wait_for(ROWS, TIMEOUT)
-        backups.run_and_kill(stage, *args, "--yes", after=after)
-        if recovery == "again" or backups.stack.status()["databases"]["main"]["restore"]:
+        killed = kill_during_stage(stage, (*args, "--yes", "-C", backups.stack.folder), after)
+        if killed if recovery == "again" else backups.stack.status()["databases"]["main"]["restore"]:
             backups.cli(*args, *([] if recovery == "again" else ["--undo"]), "--yes")
         ledger.wait_for(ROWS, TIMEOUT)
     if backups.stack.status()["databases"]["main"]["restore"]:
@@ -60,3 +64,11 @@ def check_killed_node_restore(
     ids_per_node = shop.ids_per_node(table)
     assert ids_per_node == [ids_per_node[0]] * len(shop.nodes)
     assert {record.number for record in ledger.records() if record.kind == OK} <= ids_per_node[0]
+    if not killed:
+        check_killed_node_restore(shop, backups, stage, sooner(after), recovery, node)
+
+
+def sooner(after: float) -> float:
+    """Return the delay for another try, after a fast machine has finished the restore before the kill."""
+    assert after > 1, f"the restore ended within {after} s"
+    return after / 2
