@@ -3,6 +3,7 @@
 import json
 import re
 import shlex
+import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -203,6 +204,23 @@ def test_a_node_cannot_read_a_share_that_it_does_not_mount(share: Share) -> None
 def test_a_disconnected_node_heals_by_itself(share: Share) -> None:
     link = share.stack.lab.set_link
     share.run_fault("network link cut", lambda: link("fs3", up=False), lambda: link("fs3", up=True))
+
+
+def test_a_vanished_client_does_not_block_its_file_for_long(share: Share) -> None:
+    """A client that writes holds a lock on the bricks, and a client without a network cannot release it."""
+    stack, thumbs = share.stack, Share(share.stack, "thumbs")
+    thumbs.start_writer("client", WRITER.replace("SHARE", "thumbs"))
+    stack.lab.set_link("client", up=False)
+    try:
+        start = time.monotonic()
+        stack.on("fs2", "echo 0 | dd of=/srv/thumbs/writes/log oflag=append conv=notrunc,fsync", 300)
+        pause = time.monotonic() - start
+    finally:
+        stack.lab.set_link("client", up=True)
+    stack.on("client", "systemctl stop writer")
+    stack.settle(HEAL_SECONDS)
+    report("share, a writing client vanishes: pause", pause, "s", aim=PAUSE_SECONDS)
+    assert pause < 30  # with the defaults of GlusterFS, the bricks wait 42 s
 
 
 @pytest.mark.parametrize("nodes", [("fs1", "fs2", "client"), ("fs1", "fs2", "fs3")], ids=["away", "back"])

@@ -20,6 +20,11 @@ __glusterfs_ports: [49152, 49159]
 __glusterfs_options:
   # Seconds for which clients wait for a node that has vanished without closing its connections. The default is 42.
   network.ping-timeout: '5'
+  # Seconds for which a client that has vanished keeps its locks, which block the files that it was writing. The default is 42.
+  # A connection gets these values when it is opened.
+  server.tcp-user-timeout: '10'
+  server.keepalive-time: '4'
+  server.keepalive-count: '3'
   # Files can be changed only while a majority of the bricks is available.
   cluster.quorum-type: auto
   # Seconds between scans for files that need healing. The scans matter if GlusterFS did not notice that a brick is back.
