@@ -74,19 +74,22 @@ while not os.path.exists("/run/stop"):
 with open("/run/result", "w") as result:
     json.dump({"pause": longest, "lines": lines, "errors": errors[:3]}, result)
 """
-# Copies one small file after another to the share with NFS, and retries on failure. Each copy is synced.
+# Copies one small file after another to the share with NFS, and lists those that succeeded. Each copy is synced.
+# A failed copy can leave an empty file, which nfs-cp does not overwrite. So each attempt has a new number.
 NFS_WRITER = """
 import json, os, subprocess, time
-longest, files, last = 0.0, 0, time.monotonic()
+longest, number, last, copied = 0.0, 0, time.monotonic(), open("/run/copied", "w")
 while not os.path.exists("/run/stop"):
+    number += 1
     with open("/run/file", "w") as file:
-        file.write(f"{files}")
-    copy = ["timeout", "5", "nfs-cp", "/run/file", f"nfs://VIP/uploads/public/{files}?version=4"]
+        file.write(f"{number}")
+    copy = ["timeout", "5", "nfs-cp", "/run/file", f"nfs://VIP/uploads/public/{number}?version=4"]
     if subprocess.run(copy, capture_output=True).returncode == 0:
-        files, now = files + 1, time.monotonic()
+        print(number, file=copied, flush=True)
+        now = time.monotonic()
         longest, last = max(longest, now - last), now
 with open("/run/result", "w") as result:
-    json.dump({"pause": longest, "files": files}, result)
+    json.dump({"pause": longest}, result)
 """.replace("VIP", VIP)
 DIGEST = (
     "cd /var/lib/cluster-shares/SHARE/brick && find . -path ./.glusterfs -prune -o -type f -print0 | sort -z "
@@ -248,23 +251,19 @@ def test_nfs_clients_continue_with_another_server(share: Share) -> None:
     share.start_writer("client", NFS_WRITER)
     server = share.nfs_server()
     share.stack.lab.kill(server)
-    current = "cat /run/file"  # the number of the file that is being copied
-    enough = int(share.stack.on("client", current) or 0) + 10
-    wait_for(
-        "NFS writes to continue",
-        lambda: int(share.stack.on("client", current) or 0) > enough,
-        HEAL_SECONDS,
-        every=1,
-    )
-    stats = share.written("client")
-    share.stack.lab.start(server)
+
+    def copied() -> list[str]:
+        return share.stack.on("client", "cat /run/copied").split()
+
+    try:
+        enough = len(copied()) + 10
+        wait_for("NFS writes to continue", lambda: len(copied()) > enough, HEAL_SECONDS, every=1)
+        stats = share.written("client")
+    finally:
+        share.stack.lab.start(server)
     wait_for("all copies of the share to be in sync", share.is_healed, HEAL_SECONDS, every=1)
-    list_bad_files = (
-        "cd /srv/uploads/public && for i in $(seq 0 {}); do [ $(cat $i) = $i ] || echo $i; done".format(
-            stats["files"] - 1
-        )
-    )
-    lost = share.stack.on("fs2", list_bad_files).split()
+    list_bad_files = 'cd /srv/uploads/public && for i in {}; do [ "$(cat $i)" = $i ] || echo $i; done'
+    lost = share.stack.on("fs2", list_bad_files.format(" ".join(copied()))).split()
     assert not lost
     report("share, power loss of the NFS server: pause", stats["pause"], "s", aim=NFS_PAUSE_SECONDS)
     show_start_times = "systemctl show --value -p ActiveEnterTimestampMonotonic srv-uploads.mount nginx"
