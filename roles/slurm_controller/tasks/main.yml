@@ -32,3 +32,7 @@
   register: __slurm_controller_removed
   changed_when: __slurm_controller_removed.stdout != '[]' # the program lists what it has removed
   throttle: 1
+  # A controller that has just returned takes over from its backup, and does not answer meanwhile.
+  until: __slurm_controller_removed is succeeded
+  retries: 6
+  delay: 5
