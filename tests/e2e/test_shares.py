@@ -177,6 +177,9 @@ def share(receiver: Receiver, tmp_path_factory: pytest.TempPathFactory) -> Itera
 def up(share: Share) -> None:
     """Run `cluster up`, which must succeed."""
     done = cluster("up", share.stack.folder, "-o", "json", timeout=600)
+    if done.code != 0:  # the lab is gone when somebody reads the failure
+        for node in ("fs1", "fs2", "fs3"):
+            print(node, share.stack.on(node, "gluster peer status; tail -n 30 /var/log/glusterfs/glusterd.log"))
     assert done.code == 0, done
 
 
