@@ -186,6 +186,7 @@ def up(share: Share) -> None:
 def test_a_killed_node_heals_by_itself(share: Share) -> None:
     share.run_fault("power loss", lambda: share.stack.lab.kill("fs3"), lambda: share.stack.lab.start("fs3"))
     assert share.unhealed >= FILES
+    assert "fs1" in share.stack.on("fs3", "cat /proc/$(pidof -s glusterd)/root/etc/hosts")  # inside its sandbox
 
 
 def test_one_copy_continues_with_the_arbiter(share: Share) -> None:

@@ -21,7 +21,7 @@ from cluster_cli.providers.containers.disk_files import make_disk_files
 from cluster_cli.providers.containers.engine import Container, Engine, NetworkAddresses, sudo_prefix
 from cluster_cli.providers.containers.guests import changes
 from cluster_cli.providers.containers.guests import container as guests
-from cluster_cli.providers.containers.node_setup import prepare_node, wait_for_boot, wait_for_sshd
+from cluster_cli.providers.containers.node_setup import INIT_SCRIPT, prepare_node, wait_for_boot, wait_for_sshd
 from cluster_cli.providers.containers.plan import LabNode, Step
 from cluster_cli.providers.containers.recipe import Recipe
 from cluster_cli.providers.interface import Machine, Note, Notify
@@ -451,7 +451,7 @@ class Lab:
             ),
             *(guests.flags(node.guest, kvm=guests.has_kvm()) if node.guest else ()),
         ]
-        init = guests.START_COMMAND if node.guest else ("/sbin/init",)
+        init = guests.START_COMMAND if node.guest else ("sh", "-c", INIT_SCRIPT)
         if node.runs_containers:
             flags, init = nesting.flags(self.engine.dialect, flags), nesting.START_COMMAND
         try:

@@ -7,6 +7,7 @@ below its own, which it may change. It cannot widen its access to devices.
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.providers.containers.engine import Container
 from cluster_cli.providers.containers.engine_differences import Dialect
+from cluster_cli.providers.containers.node_setup import INIT_SCRIPT
 
 LABEL = "io.cluster.runs-containers"
 VOLUMES = ("/var/lib/containerd",)  # overlayfs cannot be the upper layer of another overlayfs
@@ -24,9 +25,8 @@ for setting in vm/overcommit_memory=1 kernel/panic=10 kernel/panic_on_oops=1; do
   file=$(mktemp -p /run) && echo "${setting#*=}" >"$file"
   mount --bind "$file" "/proc/sys/${setting%=*}"
 done
-exec /sbin/init
 """
-START_COMMAND = ("sh", "-c", START_SCRIPT)
+START_COMMAND = ("sh", "-c", START_SCRIPT + INIT_SCRIPT)
 
 
 def flags(dialect: Dialect, usual: list[str]) -> list[str]:

@@ -45,11 +45,17 @@ while :; do
 done
 """.replace("PEER_UNITS", "|".join(unit for service in SERVICES for unit in service.waits_for_peers))
 
+# A node's first process. The engine's /etc/hosts must be gone before systemd starts: a service with a sandbox
+# keeps the mounts that it has started with, and would never see the names of the other nodes.
+INIT_SCRIPT = "umount /etc/hosts || true; exec /sbin/init"
+
 # Gives the node its own /etc/hosts and /etc/hostname. $1: the node's name, $2: its address.
 # At every start, the engine mounts its own /etc/hosts and /etc/hostname over the node's files. The script unmounts
 # both. Otherwise Ansible roles would be unable to write them: Ansible replaces a file by renaming a new file to
 # its path, and that fails for a mounted file.
+# A node of version 0.1 starts without INIT_SCRIPT. There, such a rename removes the mount from the sandboxes too.
 HOST_FILES_SCRIPT = r"""mounted=$(grep -oE ' /etc/(hosts|hostname) ' /proc/mounts) && umount $mounted
+case $mounted in */hosts*) cp -p /etc/hosts /etc/hosts.new && mv /etc/hosts.new /etc/hosts || true ;; esac
 [ -s /etc/hostname ] || echo "$1" > /etc/hostname
 [ -s /etc/hosts ] || printf '127.0.0.1 localhost\n::1 localhost ip6-localhost\n%s %s\n' "$2" "$1" > /etc/hosts
 """

@@ -40,7 +40,8 @@ start() {
 switch_on() {
     start || return
     exec 9>&-
-    engine exec "$container" sh -c '[ -n "${CLUSTER_GUEST:-}" ] || umount /etc/hosts /etc/hostname' >/dev/null
+    engine exec "$container" sh -c '[ -n "${CLUSTER_GUEST:-}" ] || { umount -q /etc/hosts; umount /etc/hostname; }' \
+        >/dev/null
 }
 
 shift
