@@ -258,6 +258,7 @@ class Lab:
     def start(self, node: str) -> None:
         """Start a killed node, and wait until it has booted."""
         address = IPv4Address(self._existing_containers()[node].labels[plan.ADDRESS_LABEL])
+        self._release_network(node)
         self.engine.run("start", self._container_name(node), timeout=120)
         self._pin_mac_addresses()
         wait_for_boot(self.engine, self._container_name(node), node, address, self._has_own_kernel(node))
@@ -404,11 +405,8 @@ class Lab:
         container = self._container_name(node.name)
         notify(node.name, step.value)
         if step is Step.START:
+            self._release_network(node.name)
             result = self.engine.run_unchecked("start", container, timeout=120)
-            if result.returncode != 0 and not self.engine.dialect.needs_daemon:
-                # frees an address that is still reserved
-                self.engine.run_unchecked("container", "cleanup", container)
-                result = self.engine.run_unchecked("start", container, timeout=120)
             if result.returncode == 0:
                 return step
             if not is_empty:
@@ -429,6 +427,15 @@ class Lab:
         if step in CREATE_STEPS:
             self._create(node, (self._guest_images if node.guest else self._images)[recipe.reference], networks)
         return step
+
+    def _release_network(self, node: str) -> None:
+        """Remove what is left of a stopped node's network.
+
+        podman does that a moment after the node has stopped, or never. Until then the address stays reserved, and
+        a start would reuse the namespace, with its virtual IPs, its firewall and a guest's bridges.
+        """
+        if not self.engine.dialect.needs_daemon:
+            self.engine.run_unchecked("container", "cleanup", self._container_name(node))
 
     def _create(self, node: LabNode, reference: str, networks: NetworkAddresses) -> None:
         """Create and start a node's container. If that fails, remove the container."""

@@ -31,8 +31,7 @@ switch_off() {
 }
 
 start() {
-    engine start "$container" >/dev/null && return
-    engine container cleanup "$container" >/dev/null 2>&1 || true # podman may still hold the node's address
+    engine container cleanup "$container" >/dev/null 2>&1 || true # podman may still hold the node's network
     engine start "$container" >/dev/null
 }
 
