@@ -24,9 +24,10 @@ APPLICATION_FAULTS = ("L4CON", "L6RSP", "L7RSP", "L7STS", "L7TOUT")
 # Prints the state of the servers. On a busy node, the verification itself can make a health check time out, so a
 # healthy server can be marked as down for a moment. The command therefore retries briefly while a server is marked
 # as down and its last check either timed out or succeeded (which means that the server is about to be marked up).
+# A connection also times out if the machine is off, so that counts only for the first seconds (field 24).
 SHOW_SERVERS = r"""for attempt in 1 2 3 4 5 6 7 8; do
   rows=$(echo 'show stat' | socat - /run/haproxy/admin.sock)
-  printf '%s\n' "$rows" | grep -Eq ',DOWN[^,]*,.*,(\* )?L7(TOUT|OK),' || break
+  printf '%s\n' "$rows" | cut -d, -f18,24,37 | grep -Eq '^DOWN.*(L7TOUT|L7OK|,[0-2],(\* )?L4TOUT)$' || break
   sleep 1
 done
 printf '%s\n' "$rows"
