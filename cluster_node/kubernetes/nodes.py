@@ -65,12 +65,20 @@ def update(settings: Settings) -> list[str]:
     return [f"set the labels, taints and cordon of {name}" for name in sorted(changed)]
 
 
+def pods_on(api: Api, node: str) -> Iterator[Object]:
+    """Yield the metadata of a node's pods."""
+    return (pod["metadata"] for pod in api.items(f"/api/v1/pods?fieldSelector=spec.nodeName={node}"))
+
+
+def is_daemon(metadata: Object) -> bool:
+    """Return whether a pod belongs to a DaemonSet."""
+    return any(row["kind"] == "DaemonSet" for row in metadata.get("ownerReferences", ()))
+
+
 def movable_pods(api: Api, node: str) -> Iterator[str]:
     """Yield the pods that a drain would evict."""
-    for pod in api.items(f"/api/v1/pods?fieldSelector=spec.nodeName={node}"):
-        metadata = pod["metadata"]
-        is_bound = any(row["kind"] == "DaemonSet" for row in metadata.get("ownerReferences", ()))
-        if not (is_bound or MIRROR in metadata.get("annotations", {})):
+    for metadata in pods_on(api, node):
+        if not (is_daemon(metadata) or MIRROR in metadata.get("annotations", {})):
             yield f"{metadata['namespace']}/{metadata['name']}"
 
 
@@ -100,5 +108,15 @@ def drain(request: Settings) -> dict[str, Any]:
 
 
 def forget(request: Settings) -> None:
-    """Delete a node from the cluster."""
-    retry(lambda: Api(request["endpoint"]).call("DELETE", f"/api/v1/nodes/{request['name']}"))
+    """Delete a node from the cluster, with the pods that a drain leaves.
+
+    Kubernetes would delete them about a minute later. Until then, Services and DNS would send clients to them.
+    """
+    api, node = Api(request["endpoint"]), request["name"]
+
+    def delete() -> None:
+        api.call("DELETE", f"/api/v1/nodes/{node}")
+        for pod in filter(is_daemon, pods_on(api, node)):
+            api.call("DELETE", f"/api/v1/namespaces/{pod['namespace']}/pods/{pod['name']}?gracePeriodSeconds=0")
+
+    retry(delete)
