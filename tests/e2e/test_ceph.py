@@ -400,6 +400,7 @@ def test_down_on_existing_machines_unmounts_and_erases_no_disk(ceph: Stack, tmp_
         for host in workspace.inventory.hosts
     }
     topology.pop("pacemaker", None)  # its controllers exist only in a lab
+    (tmp_path / "ca.pem").write_text(ceph.on("app", "cat /root/ca.pem"))  # for the backups in the gateway
     (tmp_path / "topology.yml").write_text(yaml.safe_dump(topology))
     stored, label = workspace.topology.ceph.osds, "head -c 4096 /var/lib/cluster-disks/a | sha256sum"
     before = [ceph.on(node, label) for node in stored]
