@@ -148,14 +148,15 @@ def unready(request: Settings) -> Iterator[str]:
     }
     own = [pod for rows in pods.values() for pod in rows if "deletionTimestamp" not in pod["metadata"]]
 
-    def ready_on(label: str) -> set[str]:
+    def nodes_with(label: str, ready: bool = True) -> set[str]:
         found = (pod for pod in own if pod["metadata"].get("labels", {}).get("k8s-app") == label)
-        return {pod["spec"]["nodeName"] for pod in found if is_ready(pod)}
+        return {pod["spec"].get("nodeName", "") for pod in found if is_ready(pod) == ready}
 
     for label in ("kube-proxy", "check", "ingress"):
         wanted = (name for name in request["present"] if label != "ingress" or name in request["ingress_nodes"])
-        yield from (f"pod {label} on {name}" for name in wanted if name not in ready_on(label))
-    if not ready_on("kube-dns"):
+        done = nodes_with(label) - nodes_with(label, ready=False)  # an old pod may be serving beside its successor
+        yield from (f"pod {label} on {name}" for name in wanted if name not in done)
+    if not nodes_with("kube-dns"):
         yield "CoreDNS"
 
 
