@@ -4,14 +4,18 @@
   gather_facts: false
   become: true
   tasks:
+    # What a node runs counts here, not what the topology says: a section may have been deleted since the last `up`.
+    # A member whose resources cannot stop, or that loses its quorum meanwhile, would be fenced.
+    - name: Stop Pacemaker, while its storage and all its votes are still there
+      ansible.builtin.command: # noqa: command-instead-of-module (the module has no patterns)
+        argv: [systemctl, stop, pacemaker*]
+        removes: /usr/local/lib/cluster/pacemaker
+      changed_when: false # `undo` reports what is removed
+
     - name: Unmount the shares and images of Ceph, while its daemons still run
       ansible.builtin.command: # noqa: command-instead-of-module (the module has no patterns)
-        argv: "{{ ['systemctl', 'stop', item] }}"
-      loop: >-
-        {{ ['cluster-shares*'] + (['pacemaker*'] if ceph_images | default([]) and 'pacemaker' in group_names else [])
-           + ['cluster-ceph-image@*'] }}
-      changed_when: false # the next task reports what is removed
-      when: ceph_is_client | default(false)
+        argv: "{{ ['systemctl', 'stop', 'cluster-ceph-image@*'] + (['cluster-shares*'] if ceph_is_client | default(false) else []) }}"
+      changed_when: false
 
     - name: Undo all changes that are recorded on the node
       cluster.core.undo:
