@@ -50,7 +50,7 @@ def command(context: click.Context, cluster: Path, yes: bool, detail: "Detail") 
     else:
         confirm_name(workspace.topology.name, "this stops the services and removes what was installed", yes)
         code, _ = uninstall(workspace, detail=detail)
-    if detail != "quiet":
+    if detail != "quiet" and code == Exit.OK:
         click.echo(f"next: to create it again: cluster up {short_path(workspace)}", err=True)
     context.exit(int(code))
 

@@ -139,7 +139,7 @@ def collect_errors(outcome: Outcome, run: RunDir, cluster: str) -> list[ClusterE
     result += [
         ClusterError(
             f"{node}: the connection was lost during the run",
-            hint=f"cluster up {cluster}",
+            hint=f"cluster {'down' if run.verb == 'down' else 'up'} {cluster}",
             code=Exit.UNREACHABLE,
         )
         for node in outcome.converged.unreachable
@@ -160,11 +160,12 @@ def task_error(task: TaskEnded, run: RunDir, cluster: str) -> ClusterError:
     node starts first: such a stage must be repeated on all nodes.
     """
     node_option = "" if task.stage in COORDINATED_STAGES else f" --node {task.node}"
+    again = f"down {cluster}" if run.verb == "down" else f"up {cluster} --only {task.stage}{node_option}"
     return ClusterError(
         f"{task.node}: {task.task} failed",
         where=f"stage {task.stage}, role {task.role or 'none'}; the journal is {run.journal}",
         why=task.message.replace("\n", "\n         "),
-        hint=f"fix it, then: cluster up {cluster} --only {task.stage}{node_option}",
+        hint=f"fix it, then: cluster {again}",
     )
 
 
