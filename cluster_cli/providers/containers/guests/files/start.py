@@ -16,7 +16,7 @@ import sys
 import tarfile
 import time
 import uuid
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple, TypedDict
@@ -26,6 +26,9 @@ NEW_SETTINGS = HOME / "settings.json"  # replaces the variable CLUSTER_GUEST, wh
 INBOX = HOME / "inbox"  # the files in it are copied to the guest at each start
 ROOT_BYTES = 16 * 2**30  # the file is sparse
 UML = "uml"
+# To reboot, user-mode-linux runs its argv[0] again. After a watchdog's reset it still has the tap devices open
+# then, and could not use them. So argv[0] is a script that ends the process, and main() starts a new one.
+REBOOT_SCRIPT, REBOOT_CODE = RUN / "memory/linux.uml", 75
 AGENT_UNIT = """[Unit]
 Description=Let the lab run commands on this node
 
@@ -188,7 +191,7 @@ def uml_command(
 ) -> list[str]:
     """Return the command line of user-mode-linux. `line` has the descriptors of the agent's input and output."""
     return [
-        *("linux.uml", f"mem={settings['memory']}M", "umid=guest", f"uml_dir={RUN}"),
+        *(str(REBOOT_SCRIPT), f"mem={settings['memory']}M", "umid=guest", f"uml_dir={RUN}"),
         *(f"{disk_device(settings, number)}={disk}" for number, disk in enumerate(disks)),
         *(
             f"vec{number}:transport=tap,ifname=tap-{link.name},depth=128,gro=1,mac={link.mac}"
@@ -208,8 +211,8 @@ def processor_for(links: Sequence[Link], allowed: Collection[int]) -> int:
     return sorted(allowed)[sum(map(int, address.split("."))) % len(allowed)]
 
 
-def start(settings: Settings, links: Sequence[Link]) -> "subprocess.Popen[bytes]":
-    """Prepare everything, and start the hypervisor."""
+def prepare(settings: Settings, links: Sequence[Link]) -> "Callable[[], subprocess.Popen[bytes]]":
+    """Prepare everything, and return a function that starts the hypervisor."""
     for end in ("in", "out"):
         os.mkfifo(RUN / f"agent.{end}")
     line = [os.open(RUN / f"agent.{end}", os.O_RDWR) for end in ("in", "out")]
@@ -221,13 +224,22 @@ def start(settings: Settings, links: Sequence[Link]) -> "subprocess.Popen[bytes]
     disks = [make_root_disk(), make_seed(files | seed_files(settings)), *make_disks(DISKS, settings["disks"])]
     call("ip", "-batch", "-", stdin="".join(map(bridge_commands, links)))
     if settings["hypervisor"] != UML:
-        return subprocess.Popen(qemu_command(settings, disks, links), stdin=subprocess.DEVNULL)
+        return lambda: subprocess.Popen(qemu_command(settings, disks, links), stdin=subprocess.DEVNULL)
     memory = RUN / "memory"  # user-mode-linux keeps the guest's memory in an executable file
     memory.mkdir()
     call("mount", "-t", "tmpfs", "-o", f"size={settings['memory'] + 64}m", "memory", memory)
+    REBOOT_SCRIPT.write_text(f"#!/bin/sh\nexit {REBOOT_CODE}\n")
+    REBOOT_SCRIPT.chmod(0o755)
     os.sched_setaffinity(0, {processor_for(links, os.sched_getaffinity(0))})
     argv, variables = uml_command(settings, disks, links, line), {**os.environ, "TMPDIR": str(memory)}
-    return subprocess.Popen(argv, stdin=subprocess.DEVNULL, env=variables, pass_fds=line, start_new_session=True)
+    return lambda: subprocess.Popen(
+        argv,
+        executable="linux.uml",
+        stdin=subprocess.DEVNULL,
+        env=variables,
+        pass_fds=line,
+        start_new_session=True,
+    )
 
 
 def pass_on_carriers(links: Sequence[Link], known: dict[str, bool]) -> None:
@@ -258,12 +270,17 @@ def main() -> int:
     RUN.mkdir()
     (RUN / "settings.json").write_text(text)
     settings, links = json.loads(text), find_links()
-    hypervisor = start(settings, links)
+    start = prepare(settings, links)
     carriers: dict[str, bool] = {}
-    while hypervisor.poll() is None:
-        pass_on_carriers(() if settings["hypervisor"] == UML else links, carriers)
-        time.sleep(0.25)
-    return hypervisor.returncode
+    while True:
+        hypervisor = start()
+        while hypervisor.poll() is None:
+            pass_on_carriers(() if settings["hypervisor"] == UML else links, carriers)
+            time.sleep(0.25)
+        if hypervisor.returncode != REBOOT_CODE:
+            return hypervisor.returncode
+        with suppress(ProcessLookupError):
+            os.killpg(hypervisor.pid, signal.SIGKILL)  # the guest's processes share the descriptors
 
 
 if __name__ == "__main__":
