@@ -12,7 +12,12 @@ from cluster_cli.topology.model import Topology
 # The jobs are not named "redis" and "sentinel", because users give these names to their own targets.
 SERVER_JOB, SENTINEL_JOB = "cluster-cache", "cluster-sentinel"
 SERVER, SENTINEL = f'job="{SERVER_JOB}"', f'job="{SENTINEL_JOB}"'
-PRIMARY = f'redis_instance_info{{{SERVER},role="master"}}'
+# Keeps only the series of the last scrape. A restarted Prometheus shows its earlier series for five more minutes,
+# and those with a role or a primary in their labels are not replaced by newer ones.
+LATEST = (
+    "({series} and timestamp({series}) == on (instance) group_left max by (instance) (timestamp(up{{{job}}})))"
+)
+PRIMARY = LATEST.format(series=f'redis_instance_info{{{SERVER},role="master"}}', job=SERVER)
 # The exporter waits for a server that hangs for longer than Prometheus waits for the exporter. So a failed scrape
 # of a running exporter counts as a server that does not answer.
 HANGS = f'up{{%s}} == 0 and on (instance) cluster_unit_active{{unit="{METRICS_UNIT}"}} == 1'
@@ -20,7 +25,7 @@ EXPRESSIONS = {
     "up": f"redis_up{{{SERVER}}} or ({HANGS % SERVER})",
     "primary": f"{PRIMARY} or 0 * redis_instance_info{{{SERVER}}}",
     "replicas": f"redis_connected_slaves{{{SERVER}}} and on (instance) {PRIMARY}",
-    "connected": f"redis_master_link_up{{{SERVER}}}",
+    "connected": LATEST.format(series=f"redis_master_link_up{{{SERVER}}}", job=SERVER),
     "majority": f"redis_sentinel_master_ckquorum_status{{{SENTINEL}}} or 0 * redis_up{{{SENTINEL}}}"
     f" or ({HANGS % SENTINEL})",
     "memory_share": f"redis_memory_used_bytes{{{SERVER}}} / clamp_min(redis_memory_max_bytes, 1)",

@@ -102,7 +102,12 @@ def redis(part: str = "cache", info: str = "", **values: float) -> dict[str, str
     """Return series of the exporter for a server or a Sentinel. `info` is the server's role."""
     labels = f'job="cluster-{part}",instance="rep1",cache="sessions"'
     role = {f'redis_instance_info{{{labels},role="{info}"}}': constant(1)} if info else {}
-    return role | {f"{name}{{{labels}}}": constant(value) for name, value in values.items()}
+    return role | {f"{name}{{{labels}}}": constant(value) for name, value in ({"up": 1} | values).items()}
+
+
+def before_a_restart(series: dict[str, str]) -> dict[str, str]:
+    """Return the series with only their first sample. Prometheus does not mark those as stale after a restart."""
+    return {name: values.partition("+")[0] for name, values in series.items()}
 
 
 CACHE = {"instance": "rep1", "cache": "sessions", "job": "node"}
@@ -403,6 +408,18 @@ CASES: tuple[Case, ...] = (
         redis(info="master", redis_connected_slaves=0),
         redis(info="master", redis_connected_slaves=1),
         {"cache": "sessions"},
+    ),
+    Case(
+        "CacheNoPrimary",
+        before_a_restart(redis(info="master")) | redis(up=0),
+        redis(info="master"),
+        {"cache": "sessions"},
+    ),
+    Case(
+        "CacheReplicaDisconnected",
+        redis(redis_master_link_up=0),
+        before_a_restart(redis(redis_master_link_up=0)) | redis(info="master"),
+        CACHE,
     ),
     Case("CacheServerDown", redis(redis_up=0), redis(redis_up=1), CACHE),
     Case("CacheServerDown", redis(up=0) | {EXPORTER: constant(1)}, redis(up=0) | {EXPORTER: constant(0)}, CACHE),
