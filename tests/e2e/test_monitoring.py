@@ -484,9 +484,10 @@ def test_slow_alerts_fire_and_resolve(lab: Stack, receiver: Receiver) -> None:
     lab.settle()
 
 
-# The first command moves the data of Prometheus to a small tmpfs that a test can fill. The second undoes that.
+# The first command gives Prometheus a small tmpfs that a test can fill. The second undoes that.
+# It is empty, because Prometheus would free space by merging or deleting old blocks.
 MOUNT_SMALL_DISK = """systemctl stop prometheus; mkdir -p /run/small && mount -t tmpfs -o size=24m none /run/small
-cp -a /var/lib/prometheus/metrics2/. /run/small/ && chown prometheus: /run/small
+chown prometheus: /run/small
 mount --bind /run/small /var/lib/prometheus/metrics2; systemctl start prometheus"""
 UNMOUNT_SMALL_DISK = (
     """systemctl stop prometheus; umount /var/lib/prometheus/metrics2 /run/small; systemctl start prometheus"""
@@ -500,6 +501,7 @@ def test_prometheus_recovers_from_a_full_disk(lab: Stack, receiver: Receiver) ->
     It must recover when space is freed.
     """
     lab.on("mon1", MOUNT_SMALL_DISK)
+    lab.on("mon1", "until [ -s /run/small/wal/00000000 ]; do sleep 1; done; sleep 10", 2 * ALERT_TIMEOUT)
     lab.settle(ALERT_TIMEOUT)
     expected = {("PrometheusStoresNothing", "mon1")}
     faults = {"mon1": "dd if=/dev/zero of=/run/small/fill bs=1M count=30 2>/dev/null; true"}
