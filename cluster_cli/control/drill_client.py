@@ -67,13 +67,13 @@ class ClientControl:
             result = self.run_step("read", host, numbers)
             return None if result.returncode else set(json.loads(result.stdout))
 
-        hosts = [self.workspace.host(node) for node in self.client.copies]
-        return ssh.on_all(hosts, read_on) if hosts else {"the service": read_on(self.host)}
+        if hosts := [self.workspace.host(node) for node in self.client.copies]:
+            return ssh.on_all(hosts, read_on)
+        return {"the service": next((found for found in map(read_on, self.places()) if found is not None), None)}
 
     def remove(self, numbers: Collection[int] = ()) -> None:
         """Remove the entries. It is safe to repeat this. Raises ClusterError if none of the client's nodes can."""
-        hosts: list[Host | None] = [self.workspace.host(node) for node in self.client.nodes]
-        for host in hosts or [self.host]:
+        for host in self.places():
             if not (result := self.run_step("remove", host, numbers)).returncode:
                 return
         raise ClusterError(
@@ -81,6 +81,10 @@ class ClientControl:
             why=result.stderr.strip().rpartition("\n")[2],
             hint="see `cluster status`; the next drill of this service will remove them",
         )
+
+    def places(self) -> Sequence[Host | None]:
+        """Return the nodes on which the client's program can run. None stands for this machine."""
+        return [self.workspace.host(node) for node in self.client.nodes] or [self.host]
 
     def run_step(self, step: str, host: Host | None, numbers: Collection[int]) -> subprocess.CompletedProcess[str]:
         """Run a step of `cluster_node.drill.clients` on a node, or on this machine if `host` is None."""
