@@ -22,7 +22,16 @@ from cluster_node.base.files import read_json, write_atomically
 from cluster_node.base.steps import run_step
 from cluster_node.base.waiting import wait_for
 from cluster_node.hadoop import state
-from cluster_node.hadoop.pages import SETTINGS, Settings, active_address, ha_state, read_bean, read_page, web_hdfs
+from cluster_node.hadoop.pages import (
+    SETTINGS,
+    Page,
+    Settings,
+    active_address,
+    ha_state,
+    read_bean,
+    read_page,
+    web_hdfs,
+)
 
 HDFS = "/usr/local/bin/hdfs"
 SHARED_FOLDERS = ("/tmp", "/user")  # noqa: S108 (in HDFS)
@@ -138,17 +147,32 @@ def leaving_nodes(settings: Settings) -> list[str]:
     return [node for node in settings["decommissioned"] if states.get(node) != "decommissioned"]
 
 
+def delayed_deletions(values: Page, now: float) -> str:
+    """Return a further reason for a stalled decommission, if the NameNode deletes no blocks yet; otherwise ""."""
+    seconds = values.get("BlockDeletionStartTime", 0) / 1000 - now
+    if seconds <= 0 or not values.get("PendingDeletionBlocks"):
+        return ""
+    return (
+        ". Or a surplus copy is in the way of a new one: after its start, the NameNode deletes nothing for "
+        f"{seconds // 60 + 1:.0f} more minutes. Repeat the command then."
+    )
+
+
 def wait_for_decommission(settings: Settings) -> None:
     """Wait while blocks are copied. Raises RefusedError if that stops before the end."""
 
+    def bean(name: str) -> Page:
+        return read_bean(active_address(settings, "namenode") or settings["address"], "namenode", name)
+
     def blocks_left() -> list[int]:
-        info = read_bean(active_address(settings, "namenode") or settings["address"], "namenode", "NameNodeInfo")
-        return [row["underReplicatedBlocks"] for row in json.loads(info.get("DecomNodes", "{}")).values()]
+        nodes = json.loads(bean("NameNodeInfo").get("DecomNodes", "{}"))
+        return [row["underReplicatedBlocks"] for row in nodes.values()]
 
     def failure() -> str:
         return (
             f"{', '.join(leaving_nodes(settings))} has {sum(blocks_left())} blocks with too few other copies. "
             "The other DataNodes may be full or too few, or a file is open: hdfs dfsadmin -listOpenFiles"
+            f"{delayed_deletions(bean('FSNamesystemState'), time.time())}"
         )
 
     wait_while_advancing(lambda: not leaving_nodes(settings), blocks_left, STALLED_SECONDS, failure, 2.0)

@@ -162,7 +162,9 @@ def test_new_settings_restart_all_servers_and_keep_the_files(hadoop: Stack) -> N
     hadoop.settle(SECONDS)
     hadoop.on("login", f"echo kept | {HDFS} dfs -put -f - /tmp/kept", SECONDS)
     path = hadoop.folder / "topology.yml"
-    path.write_text(path.read_text().replace("  settings:\n", "  settings:\n    dfs.blocksize: 64m\n"))
+    # Without this setting, the surplus copies of the earlier tests would hold up the next one for an hour.
+    setting = "dfs.namenode.startup.delay.block.deletion.sec: 0"
+    path.write_text(path.read_text().replace("  settings:\n", f"  settings:\n    {setting}\n"))
     run(hadoop, "up", "--no-verify")
     assert hdfs(hadoop, "dfs -cat /tmp/kept") == "kept\n"
     for node in ("master1", "master2", "login"):  # no server has crashed for want of a majority
