@@ -65,6 +65,17 @@ ETCD_FILL = """
 for number in range({megabytes}):
     here.call("kv/put", key=encoded("/full/%s" % number), value=encoded("x" * 1_000_000))
 """
+# Writes until each member uses 82 % of the quota, however much the earlier tests have left.
+ETCD_NEARLY_FILL = """
+import time
+members = [Client(settings, node) for node in settings["addresses"]]
+for member in members:
+    member.log_in()
+for number in range(64):
+    if min(member.size() for member in members) < 0.82 * 64 * 2**20:
+        here.call("kv/put", key=encoded("/full/%s" % number), value=encoded("x" * 1_000_000))
+        time.sleep(0.3)  # the size follows a write with a delay
+"""
 ETCD_EMPTY = """
 done = here.call("kv/deleterange", key=encoded("/full/"), range_end=encoded(end_of("/full/")))
 here.call("kv/compaction", revision=done["header"]["revision"], physical=True)
@@ -257,7 +268,7 @@ def test_a_lost_majority_fires_an_alert(monitored: Stack, service: Service, rece
 def test_a_full_quota_fires_an_alert(monitored: Stack, etcd: Service, receiver: Receiver) -> None:
     """The alert is resolved after the keys are deleted and all members are defragmented."""
     filling = {("CoordinationFilling", node) for node in etcd.nodes}
-    run_as_root(monitored, "n1", ETCD_FILL.format(megabytes=57))
+    run_as_root(monitored, "n1", ETCD_NEARLY_FILL)
     trigger_alerts(monitored, receiver, {}, filling, 2 * ALERT_TIMEOUT)
     run_as_root(monitored, "n1", ETCD_EMPTY)
     monitored.on(etcd.leader(), "systemctl start cluster-etcd-defragment")
