@@ -15,7 +15,7 @@ from socketserver import BaseRequestHandler, ThreadingTCPServer
 from threading import Thread
 
 EVENTS, PAUSE = 2, 4  # number of events, and seconds between them (longer than the tests' server_timeout)
-HEADERS, DATA, SETTINGS, END_STREAM, END_HEADERS, ACK = 1, 0, 4, 1, 4, 1
+HEADERS, DATA, SETTINGS, PING, END_STREAM, END_HEADERS, ACK = 1, 0, 4, 6, 1, 4, 1
 
 
 class HttpHandler(BaseHTTPRequestHandler):
@@ -97,10 +97,11 @@ class Http2Handler(BaseRequestHandler):
         self.request.sendall(frame(SETTINGS, 0, 0))
         while head := self.request.recv(9, 0x100):
             length, kind, flags = int.from_bytes(head[:3], "big"), head[3], head[4]
-            if length:
-                self.request.recv(length, 0x100)
+            payload = self.request.recv(length, 0x100) if length else b""
             if kind == SETTINGS and not flags & ACK:
                 self.request.sendall(frame(SETTINGS, ACK, 0))
+            if kind == PING and not flags & ACK:  # Apache waits for this before it uses a connection again
+                self.request.sendall(frame(PING, ACK, 0, payload))
             if kind in (HEADERS, DATA) and flags & END_STREAM:
                 stream = int.from_bytes(head[5:], "big")
                 trailer = b"\x00\x0bgrpc-status\x010"
