@@ -58,7 +58,7 @@ def test_the_sample_of_a_failed_task_is_current() -> None:
     (journal,) = re.findall(r"the journal is (\S+)", documented)
     (reason,) = re.findall(r"why:   (.*)", documented)
     task = TaskEnded("web", "web", "Run nginx with this configuration", "web1", "failed", 0.5, reason)
-    run = SimpleNamespace(journal=journal)
+    run = SimpleNamespace(journal=journal, verb="up")
     assert documented == f"error: {task_error(task, cast('Any', run), Path('shop'))}\n"
 
 
