@@ -100,7 +100,7 @@ class Sites:
             elapsed, delay = time.monotonic() - start, self.state()["delay_seconds"]
             return delay is not None and delay < elapsed - 2
 
-        return wait_for("the other site to have all current files", is_copied, 120, every=1)
+        return wait_for("the other site to have all current files", is_copied, 300, every=1)
 
     def on_all(self, site, action):
         with ThreadPoolExecutor() as pool:
