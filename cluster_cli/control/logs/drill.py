@@ -78,7 +78,7 @@ FAULTS = (
         "queue-full",
         f"{{unit}} on {{node}} cannot reach any receiver, and its queues hold only {SHORT_QUEUE} records",
         combine_requests(edit_sender_config(QUEUE_SIZE, rf"\g<1>{SHORT_QUEUE}"), PAUSE, RECEIVERS_DOWN),
-        "most records that the node logs during the fault will be lost",
+        "records that do not fit into the queues will be lost",
     ),
     sender_fault(
         "stopped-with-backlog",
