@@ -186,9 +186,11 @@ def test_a_replica_is_not_restored_if_it_could_not_catch_up(shop: MysqlShop, bac
     check_refusal_without_binlogs(shop, backups)
 
 
-def test_a_drill_replaces_a_lost_primary(lab: Stack) -> None:
+def test_a_drill_replaces_a_lost_primary(shop: MysqlShop, backups: Backups) -> None:
     """`cluster drill` replaces the primary. As there are only two nodes, writes wait for the old one to rejoin."""
-    check_primary_replaced(lab)
+    check_primary_replaced(backups.stack)
+    backups.cli("switchover", "main", "--to", shop.app_node, "--yes")  # `shop` always writes to this node
+    backups.stack.settle(TIMEOUT)
 
 
 def test_a_lost_cluster_is_recovered(
