@@ -16,6 +16,7 @@ from cluster_cli.operations.nodes_in_use import unreachable_machines
 from cluster_cli.operations.rolling.changes import Options, Result, name_to_type, report_diff
 from cluster_cli.operations.rolling.new_machine import prepare_machine, refuse_invalid_settings
 from cluster_cli.operations.rolling.removal import report_remaining, uninstall
+from cluster_cli.operations.rolling.running_copy import wait_for_running_copy
 from cluster_cli.operations.rolling.timeline import Timeline, report_wait, warn_unapplied_changes
 from cluster_cli.operations.rolling.traffic import apply_unverified, open_drained_workspace
 from cluster_cli.operations.rolling.turns import NodeChange, change_nodes
@@ -65,6 +66,8 @@ def replace_node(options: Replacement) -> Replaced:
     workspace.host(node)
     refuse_invalid_settings(workspace, node, settings)
     changed = prepare_settings_change(workspace, node, settings)
+    if not options.dry:
+        wait_for_running_copy(workspace, node, replacing=True)
     document = gather(workspace.topology, workspace.inventory)
     refuse_needed_node(workspace.topology, document, node, replacing=True)
     if "release" in settings:

@@ -43,6 +43,7 @@ class Cluster(list[str]):
 
         for name, value in {
             "gather": lambda *_: {},
+            "wait_for_running_copy": lambda *_, **__: None,
             "refuse_needed_node": lambda *_, **__: None,
             "services_to_switch_over": lambda *_: [],
             "is_node_healthy": lambda *_: True,
