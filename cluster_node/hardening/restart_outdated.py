@@ -13,6 +13,7 @@ import os
 import re
 import subprocess
 import sys
+import time
 from contextlib import suppress
 from glob import glob
 
@@ -49,14 +50,21 @@ def restart(unit: str) -> bool:
     if not unit.endswith(".service") or NEVER_RESTARTED.match(unit):
         print(f"{unit}: {'use replaced files until they end' if unit == LOGINS else NEEDS_REBOOT}")
         return True
-    result = subprocess.run(
-        ["systemctl", "try-restart", unit], capture_output=True, text=True, errors="replace", check=False
-    )
+    began = int(time.time())
+    result = run("systemctl", "try-restart", unit)
     if REFUSED in result.stderr:
         print(f"{unit}: {NEEDS_REBOOT}")
         return True
     print(f"{unit}: restarted" if result.returncode == 0 else f"{unit}: {result.stderr.strip()}")
+    if result.returncode:  # systemctl does not say which dependency has failed, or why
+        messages = run("journalctl", "_PID=1", "--priority=warning", f"--since=@{began}", "--output=cat")
+        print(messages.stdout, end="")
     return result.returncode == 0
+
+
+def run(*command: str) -> "subprocess.CompletedProcess[str]":
+    """Run a command, and capture its output."""
+    return subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
 
 
 def outdated_units() -> list[str]:

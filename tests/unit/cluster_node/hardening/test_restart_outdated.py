@@ -56,3 +56,13 @@ def test_replaced_java_archives_are_found_in_the_open_files(
     monkeypatch.setattr(restart_outdated, "read_text", lambda _: maps)
     monkeypatch.setattr(restart_outdated, "open_files", lambda _: ["/dev/null", path])
     assert restart_outdated.uses_replaced_code("42") == is_replaced
+
+
+@pytest.mark.parametrize("code", [0, 1])
+def test_only_a_failed_restart_shows_the_messages_of_systemd(tmp_path, monkeypatch, capsys, code):
+    for name, script in {"systemctl": f"exit {code}", "journalctl": "echo 'a.socket: Address in use'"}.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    assert restart_outdated.restart("a.service") == (code == 0)
+    assert ("a.socket: Address in use" in capsys.readouterr().out) == (code == 1)
