@@ -338,6 +338,7 @@ def test_a_killed_restore_of_a_node_is_finished_or_undone(
 ) -> None:
     """The restore is repeated or undone. Writes continue, and every node has all rows."""
     check_killed_node_restore(shop, backups, stage, after, way, pick_secondary(backups))
+    backups.run("--full")  # Else each later restore replays what was written during this one, and takes longer.
 
 
 def test_a_restored_node_has_the_current_password(shop: MysqlShop, backups: Backups) -> None:
