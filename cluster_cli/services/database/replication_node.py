@@ -141,6 +141,19 @@ def nodes_without_delay(states: Mapping[str, NodeState | None], names: Iterable[
     return [name for name in names if (state := states.get(name)) and not state.delay]
 
 
+def acknowledging_replicas(states: Mapping[str, NodeState | None], primary: str) -> int:
+    """Return the number of replicas that acknowledge a primary's writes. A node that did not answer is None.
+
+    A primary that is cut off from the network keeps counting its replicas for 15 minutes. If no client reaches it
+    either, no write waits, and it looks healthy. So its count does not hold if the replicas contradict it.
+    """
+    own_state = states[primary]
+    others = [state for name, state in states.items() if name != primary]
+    trying = any(state and state.follows == primary and state.io == "Connecting" for state in others)
+    maybe_connected = any(state is None or (state.follows == primary and state.io == "Yes") for state in others)
+    return own_state.clients if own_state and (maybe_connected or not trying) else 0
+
+
 def format_delay(seconds: int) -> str:
     """Return a delay as it is written in the topology, in the largest unit that divides it evenly."""
     size, unit = next((candidate for candidate in TIME_UNITS if seconds % candidate[0] == 0), (1, "s"))

@@ -6,7 +6,13 @@ from dataclasses import asdict, replace
 from typing import Any, cast
 
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.services.database.replication_node import TWO_WRITERS_HINT, NodeState, format_delay, parse_state
+from cluster_cli.services.database.replication_node import (
+    TWO_WRITERS_HINT,
+    NodeState,
+    acknowledging_replicas,
+    format_delay,
+    parse_state,
+)
 from cluster_cli.services.database.status_rows import (
     DatabaseRow,
     ModeRow,
@@ -63,7 +69,8 @@ def describe(database: Database, nodes: Mapping[str, ServerRow], chosen: str | N
     following = [
         name for name, state in states.items() if primary and state.follows == primary and state.replicates
     ]
-    clients = states[primary].clients if primary else 0
+    answers = {name: None if state.why == NO_ANSWER else state for name, state in states.items()}
+    clients = acknowledging_replicas(answers, primary) if primary else 0
     accepts_writes = len(writers) == 1 and clients > 0 and states[writers[0]].waits_for_replicas
     return {
         "primary": primary,
@@ -77,11 +84,13 @@ def describe(database: Database, nodes: Mapping[str, ServerRow], chosen: str | N
             for name, state in states.items()
             if name != primary
         },
-        "guarantee": guarantee(without_failed_replicas(states, primary), len(database.nodes)),
+        "guarantee": guarantee(without_failed_replicas(states, primary, clients), len(database.nodes)),
     }
 
 
-def without_failed_replicas(states: Mapping[str, NodeState], primary: str | None) -> NodeState | None:
+def without_failed_replicas(
+    states: Mapping[str, NodeState], primary: str | None, clients: int
+) -> NodeState | None:
     """Return the primary's state, with failed replicas removed from `clients` (its acknowledging replicas).
 
     This is needed because the primary keeps counting a failed replica for a few seconds.
@@ -89,7 +98,7 @@ def without_failed_replicas(states: Mapping[str, NodeState], primary: str | None
     if primary is None:
         return None
     running = sum(state.running for name, state in states.items() if name != primary)
-    return replace(states[primary], clients=min(states[primary].clients, running))
+    return replace(states[primary], clients=min(clients, running))
 
 
 def describe_replica(state: NodeState, primary: NodeState | None, *, running: bool) -> ReplicaRow:
@@ -145,7 +154,7 @@ def problems(database: Database, row: DatabaseRow) -> Iterator[tuple[str, str]]:
         writers = " and ".join(f"{name} (at {row['nodes'][name]['position']})" for name in row["writers"])
         yield "", f"{writers} both accept writes: {TWO_WRITERS_HINT}"
     primary = row["nodes"].get(row["primary"] or "")
-    if primary and (not (primary["master"] and primary["clients"]) or state_of(primary).is_stuck):
+    if primary and (not (primary["master"] and row["acknowledging"]) or state_of(primary).is_stuck):
         yield "", row["guarantee"]
     for address in primary["strangers"] if primary else ():
         yield (
@@ -177,6 +186,9 @@ def next_command(name: str, row: DatabaseRow, node: str) -> str:
         least_followed = min(row["writers"], key=lambda writer: row["nodes"][writer]["clients"])
         return f"cluster rejoin {least_followed} --dry-run"
     if not row["writers"] and not row.get("read_only_site"):
+        return f"cluster failover {name}"
+    primary = row["nodes"].get(row["primary"] or "")
+    if primary and primary["clients"] and not row["acknowledging"]:  # the primary is cut off from its replicas
         return f"cluster failover {name}"
     node_row = row["nodes"].get(node)
     if node_row and node_row["held"]:

@@ -8,14 +8,18 @@ from cluster_cli.control.database.balancers import write_backend
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.replication.nodes import NodeStates, describe_nodes, most_common_source, writers
 from cluster_cli.control.plan import refusal_error
-from cluster_cli.services.database.replication_node import NodeState, nodes_without_delay
+from cluster_cli.services.database.replication_node import NodeState, acknowledging_replicas, nodes_without_delay
 from cluster_node.mysql import positions
 
 
 def find_lost_primary(live: LiveDatabase, states: NodeStates) -> str:
     """Return the lost primary. Raises ClusterError if a primary is available, or if none can be identified."""
     writable, source = writers(states), root_source(states, most_common_source(states))
-    healthy = [node for node in writable if (state := states[node]) and state.clients and not state.is_stuck]
+    healthy = [
+        node
+        for node in writable
+        if (state := states[node]) and acknowledging_replicas(states, node) and not state.is_stuck
+    ]
     if healthy or (writable and source not in (None, *writable)):
         hint = "to move the writes: cluster switchover; to reconnect the other nodes: cluster up --only database"
         raise refusal_error(

@@ -147,3 +147,13 @@ def test_each_problem_suggests_the_right_command() -> None:
     assert {state.next_command("main", lost, node) for node in ("", "db1")} == {"cluster failover main"}
     split = database_status(output(**PRIMARY), output(**PRIMARY | {"clients": 0}), output(**REPLICA))
     assert state.next_command("main", split, "") == "cluster rejoin db2 --dry-run"
+
+
+def test_a_primary_that_no_replica_reaches_is_not_writable():
+    """The primary still counts its replicas."""
+    orphan = output(**REPLICA | {"io": "Connecting"})
+    status = database_status(output(**PRIMARY), orphan, orphan)
+    assert (status["writable"], status["acknowledging"]) == (False, 0)
+    assert "writes wait" in dict(state.problems(MAIN, status))[""]
+    assert state.next_command("main", status, "") == "cluster failover main"
+    assert database_status(output(**PRIMARY), orphan, UNREACHABLE)["writable"]

@@ -175,6 +175,13 @@ def test_a_failover_of_a_primary_without_replicas_is_possible() -> None:
     assert plan.details["from"] == "db1"
 
 
+def test_a_failover_of_a_primary_that_only_the_control_machine_reaches_is_possible() -> None:
+    """Such a primary still counts its replicas, and has no waiting writes."""
+    assert failover.make_plan(live(primary(), orphan(), orphan()), None, False).details["from"] == "db1"
+    assert "cluster switchover" in refusal(failover.make_plan, live(primary(), orphan(), replica()), None, True)
+    assert "the primary is available" in refusal(failover.make_plan, live(primary(), orphan(), DOWN), None, True)
+
+
 def test_a_failover_of_a_primary_with_stuck_writes_is_possible() -> None:
     stuck = live(primary(stalled=3, stalled_seconds=5), replica(), replica())
     assert failover.make_plan(stuck, None, False).details["from"] == "db1"
