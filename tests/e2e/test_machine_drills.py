@@ -50,9 +50,12 @@ WEB, LOGS = "web: {shop: {nodes: [machine]}}", "logs: {nodes: [machine], queue: 
 TIMEOUT = 1800  # seconds per command; the limit is high because the emulated machine is slow
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
 FREE_BLOCKS = "stat -f -c %a /var/log/cluster"  # in blocks
-# Creates a file that never reaches the disk. The kernel normally writes such data after 30 seconds, so the command
-# turns that periodic writeback off.
-WRITE_UNSYNCED = "sync; sysctl -q vm.dirty_writeback_centisecs=0; echo text > /var/tmp/unsaved"
+# Creates a file each second. The kernel saves a name within 5 seconds, but the data only after 30 seconds, or when
+# something else makes it write. So a power cut leaves the newest files empty, whatever happened to the older ones.
+KEEP_WRITING = (
+    "mkdir /var/tmp/unsaved; systemd-run --working-directory=/var/tmp/unsaved "
+    "sh -c 'for i in `seq 1000 9999`; do echo text > $i; sleep 1; done'"
+)
 
 
 @pytest.fixture(scope="module")
@@ -109,9 +112,12 @@ def test_a_machine_without_network_accepts_logins(machine: Machine) -> None:
 
 def test_a_power_cut_loses_unsaved_data_and_the_machine_boots_again(machine: Machine) -> None:
     before = machine.ssh(BOOT_ID)
-    machine.ssh(WRITE_UNSYNCED)
+    machine.ssh(KEEP_WRITING)
+    wait_for("ten files", lambda: len(machine.ssh("ls /var/tmp/unsaved").split()) > 10, TIMEOUT, every=2)
     row = drill(machine, "web/shop/node-killed", lambda: machine.ssh(BOOT_ID, check=False) not in ("", before))
-    assert machine.ssh("cat /var/tmp/unsaved", check=False) == ""
+    sizes = machine.ssh("stat -c %s /var/tmp/unsaved/*").split()
+    print(f"sizes of the files, from the oldest to the newest: {' '.join(sizes)}")
+    assert sizes[-1] == "0"
     assert row["clients"][0]["outage"] > 1
 
 
