@@ -17,9 +17,12 @@ COMMON = {"network": {"subnet": "10.89.173.0/24"}, "firewall": {"enabled": False
 SERVERS, GUESTS = {"address": "10.89.173.11"}, {"address": "10.89.173.21"}
 SERVICES = {
     "system": {"release": "trixie"},
+    "load_balancers": {"edge": {"nodes": ["m1", "m2"], "virtual_ips": [{"address": "10.89.173.100"}]}},
     "databases": {
         "main": {
-            "nodes": ["m1"],
+            "nodes": ["m1", "m2"],
+            "arbiter": "m3",
+            "through": "edge",
             "schemas": ["slurm"],
             "accounts": {"slurm": {"schemas": ["slurm"], "rights": "owner"}},
         }
