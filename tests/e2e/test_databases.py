@@ -490,6 +490,9 @@ def test_a_node_whose_data_is_a_mount_point_gets_a_copy(database: Database) -> N
     database.settle()
     other = database.others(database.writer())[0]
     with small_disk(database) if database.mode is REPLICATION else nullcontext(other) as node:
+        if database.mode is REPLICATION:  # The copy needs room beside the old data.
+            megabytes = "$(( $(du -sm /var/lib/mysql | cut -f1) * 2 + 1024 ))"
+            database.stack.on(node, f"mount -o remount,size={megabytes}m /var/lib/mysql")
 
         def fault(ledger: Ledger) -> None:
             if database.writer() == node:
