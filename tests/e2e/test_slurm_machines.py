@@ -79,6 +79,13 @@ def hpc(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hpc]:
         yield Hpc(stack, "m1")
 
 
+def on_machine(hpc: Hpc, node: str, command: str, seconds: float = 120) -> str:
+    """Run a command as root. For a node with its own kernel, `Stack.on` only reaches its container."""
+    result = hpc.stack.lab.exec(node, ["sh", "-c", command], timeout=seconds)
+    assert result.returncode == 0, result
+    return str(result.stdout)
+
+
 def test_a_machine_of_another_cluster_is_refused_and_plan_changes_nothing(hpc: Hpc) -> None:
     hpc.stack.on("m1", "mkdir -p /etc/slurm; echo ClusterName=theirs >/etc/slurm/slurm.conf")
     assert "m1 belongs to another cluster" in hpc.run("up", "--yes", code=1).err
@@ -96,7 +103,7 @@ def test_cgroup_v2_ends_a_job_that_exceeds_its_memory(hpc: Hpc) -> None:
 
 def test_the_driver_needs_consent_and_a_repository(hpc: Hpc) -> None:
     for node in COMPUTE:
-        hpc.stack.on(node, CARD)
+        on_machine(hpc, node, CARD)
     assert "set `slurm.gpu_driver: true`" in hpc.run("up", "--full", "--only", "slurm").err
     hpc.edit("  controllers:", "  gpu_driver: true\n  controllers:")
     assert "non-free" in hpc.run("up", "--only", "slurm", code=1).err
@@ -104,14 +111,14 @@ def test_the_driver_needs_consent_and_a_repository(hpc: Hpc) -> None:
 
 def test_the_nodes_reboot_one_at_a_time_after_their_jobs_and_then_offer_their_gpus(hpc: Hpc) -> None:
     for node in COMPUTE:
-        hpc.stack.on(node, REPOSITORY, 600)
+        on_machine(hpc, node, REPOSITORY, 600)
     job = hpc.stack.on("m1", "sbatch --parsable -D / -o /dev/null --no-requeue -w gpu1 --wrap 'sleep 240'").strip()
     hpc.run("up", "--only", "slurm")
     assert hpc.recorded(job) == "COMPLETED"
     # Each node's last entry before its reboot, and the moment at which it accepted logins again.
     times = "journalctl -q -o short-unix"
     ends = f"{times} -b -1 | tail -1 | cut -d. -f1; {times} -b -u ssh | head -1 | cut -d. -f1"
-    first, second = sorted([*map(int, hpc.stack.on(node, ends).split())] for node in COMPUTE)
+    first, second = sorted([*map(int, on_machine(hpc, node, ends).split())] for node in COMPUTE)
     assert first[1] < second[0]
     opens = "sh -c 'head -c1 /dev/nvidia0 >/dev/null 2>&1 && echo open || echo denied'"
     assert hpc.stack.on("m1", f"srun -D / -N2 --gres=gpu:1 {opens}", 300).split() == ["open", "open"]
@@ -123,7 +130,7 @@ def test_down_removes_slurm_and_a_later_up_finds_the_queue_again(hpc: Hpc) -> No
     job = hpc.stack.on("m1", "sbatch --parsable --hold -D / -o /dev/null --wrap true").strip()
     hpc.run("down", "--yes")
     for node in ("m1", *COMPUTE):
-        assert hpc.stack.on(node, "pgrep -l 'slurm(d|ctld|dbd)|munge'; true") == ""
+        assert on_machine(hpc, node, "pgrep -l 'slurm(d|ctld|dbd)|munge'; true") == ""
     hpc.run("up", "--yes")
     hpc.stack.on("m1", f"scontrol release {job}")
     hpc.wait_for_job(job, "COMPLETED")
