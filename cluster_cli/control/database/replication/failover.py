@@ -17,7 +17,12 @@ from cluster_cli.control.database.replication.candidates import (
     promotable_nodes,
     warnings_if_running,
 )
-from cluster_cli.control.database.replication.nodes import describe_nodes, node_states, run_step
+from cluster_cli.control.database.replication.nodes import (
+    describe_nodes,
+    node_states,
+    refuse_if_none_answered,
+    run_step,
+)
 from cluster_cli.control.database.replication.switchover import redirect
 from cluster_cli.control.plan import Plan, refusal_error, refuse_unknown_nodes
 from cluster_cli.render.workspace import command_line
@@ -36,6 +41,7 @@ def make_plan(live: LiveDatabase, to: str | None, accept_loss: bool) -> Plan:
     if to is not None:
         refuse_unknown_nodes(live, to)
     states = node_states(live)
+    refuse_if_none_answered(states)
     lines, old = describe_nodes(states), find_lost_primary(live, states)
     compared = comparable_nodes(states, old)
     candidates = promotable_nodes(compared)

@@ -6,6 +6,7 @@ from typing import Any
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.plan import refusal_error
 from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.nodes.step_result import parse_step_result
 from cluster_cli.services.database.replication_node import NodeState, describe_state
@@ -26,6 +27,14 @@ def parse_state(result: CommandResult) -> NodeState | None:
     if not result.reached:
         return None
     return reported_state(Outcome(result.rc, result.out, result.err))
+
+
+def refuse_if_none_answered(states: NodeStates) -> None:
+    """Raise ClusterError if no node has answered. The database may well be healthy then."""
+    if not any(states.values()):
+        reason = f"none of {', '.join(states)} answered within {QUERY_SECONDS} s"
+        hint = "check this machine's network and load, then repeat the command; see: cluster status"
+        raise refusal_error("the state of the database is unknown", reason, hint)
 
 
 def writer_problem(writer_names: Sequence[str]) -> str:

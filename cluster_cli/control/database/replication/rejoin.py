@@ -13,6 +13,7 @@ from cluster_cli.control.database.replication.nodes import (
     describe_nodes,
     fenced_primaries,
     node_states,
+    refuse_if_none_answered,
     run_step,
     writer_problem,
     writers,
@@ -36,6 +37,7 @@ def compare(live: LiveDatabase, node: str) -> Comparison:
     """
     refuse_unknown_nodes(live, node)
     states = node_states(live)
+    refuse_if_none_answered(states)
     lines, primaries = describe_nodes(states), writers(states) or fenced_primaries(states)
     if len(primaries) != 1 and not (len(primaries) == 2 and node in primaries):
         hint = "if the primary is back: cluster up --only database; if it is lost: cluster failover"

@@ -10,6 +10,7 @@ from cluster_cli.control.database.replication.nodes import (
     NodeStates,
     describe_nodes,
     node_states,
+    refuse_if_none_answered,
     run_step,
     writer_problem,
     writers,
@@ -29,6 +30,7 @@ def find_candidates(live: LiveDatabase, to: str | None) -> Candidates:
     Raises ClusterError if there is not exactly one primary, if `to` is delayed, or if all replicas are delayed.
     """
     states = node_states(live)
+    refuse_if_none_answered(states)
     lines, primaries = describe_nodes(states), writers(states)
     if len(primaries) != 1:
         raise refusal_error(

@@ -166,6 +166,18 @@ def test_a_failover_to_an_unsuitable_node_is_refused() -> None:
     assert "db1 is the lost primary" in refusal(failover.make_plan, database, "db1", False)
 
 
+def test_a_database_whose_nodes_do_not_answer_is_not_called_down() -> None:
+    """The fault may be on the control machine, so no command suggests a failover."""
+    silent = live(DOWN, DOWN, DOWN)
+    for text in (
+        refusal(failover.make_plan, silent, None, False),
+        refusal(rejoin.make_plan, silent, "db2", False),
+        refusal(switchover.make_plan, silent, None),
+    ):
+        assert "none of db1, db2, db3 answered" in text
+        assert "failover" not in text
+
+
 def test_a_failover_of_a_healthy_primary_is_refused() -> None:
     assert "cluster switchover" in refusal(failover.make_plan, live(primary(), replica(), replica()), None, True)
 
