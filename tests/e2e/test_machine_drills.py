@@ -50,11 +50,11 @@ WEB, LOGS = "web: {shop: {nodes: [machine]}}", "logs: {nodes: [machine], queue: 
 TIMEOUT = 1800  # seconds per command; the limit is high because the emulated machine is slow
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
 FREE_BLOCKS = "stat -f -c %a /var/log/cluster"  # in blocks
-# Creates a file each second. The kernel saves a name within 5 seconds, but the data only after 30 seconds, or when
-# something else makes it write. So a power cut leaves the newest files empty, whatever happened to the older ones.
-KEEP_WRITING = (
-    "mkdir /var/tmp/unsaved; systemd-run --working-directory=/var/tmp/unsaved "
-    "sh -c 'for i in `seq 1000 9999`; do echo text > $i; sleep 1; done'"
+# Starts a unit that leaves a file when it is stopped. Unsaved data would be no such proof of a power cut, because
+# the kernel may write it at any time.
+NOTE_SHUTDOWN = (
+    "systemd-run --unit=note-shutdown --remain-after-exit "
+    "--property=ExecStop='/bin/sh -c \"touch /var/tmp/stopped; sync\"' /bin/true"
 )
 
 
@@ -110,14 +110,15 @@ def test_a_machine_without_network_accepts_logins(machine: Machine) -> None:
     assert row["clients"][0]["outage"] > 40
 
 
-def test_a_power_cut_loses_unsaved_data_and_the_machine_boots_again(machine: Machine) -> None:
+def test_a_power_cut_skips_the_shutdown_and_the_machine_boots_again(machine: Machine) -> None:
     before = machine.ssh(BOOT_ID)
-    machine.ssh(KEEP_WRITING)
-    wait_for("ten files", lambda: len(machine.ssh("ls /var/tmp/unsaved").split()) > 10, TIMEOUT, every=2)
+    machine.ssh(f"{NOTE_SHUTDOWN} && sleep 5 && systemctl stop note-shutdown && rm /var/tmp/stopped")  # it works
+    machine.ssh(f"sync; {NOTE_SHUTDOWN}")
     row = drill(machine, "web/shop/node-killed", lambda: machine.ssh(BOOT_ID, check=False) not in ("", before))
-    sizes = machine.ssh("stat -c %s /var/tmp/unsaved/*").split()
-    print(f"sizes of the files, from the oldest to the newest: {' '.join(sizes)}")
-    assert sizes[-1] == "0"
+    machine.ssh("test ! -e /var/tmp/stopped")
+    console = (machine.folder / "console").read_text(errors="replace")
+    assert "sysrq: Resetting" in console
+    assert "Emergency Sync" not in console
     assert row["clients"][0]["outage"] > 1
 
 
