@@ -26,7 +26,8 @@ load_balancers:
   edge: {{nodes: [n1, n2], virtual_ips: [{{address: 10.89.170.100}}]}}
 kubernetes: {{version: {VERSION}, control_plane: [n1, n2, n3], workers: {{n4: {{}}}}, through: edge}}
 """
-# The script takes these files, the load balancer and the firewall as they are, so their time counts only for `up`.
+# The script starts with these stages done and these files written, so their time counts only for `up`.
+STAGES = ("base", "firewall", "load_balancer", "keepalived")
 FILES = "etc/containerd/config.toml etc/systemd/system/kubelet.service etc/cni etc/kubernetes/pki/encryption.json"
 SCRIPT = """
 prepare() {
@@ -62,8 +63,8 @@ def test_the_first_up_against_a_script(tmp_path: Path) -> None:
             (tmp_path / f"{host.name}.tar").write_bytes(
                 subprocess.run(command, capture_output=True, check=True).stdout
             )
-    balancer = ("--only", "firewall", "--only", "load_balancer", "--only", "keepalived", "--no-verify")
-    with running_lab(tmp_path / "lab", TOPOLOGY, *balancer) as stack:
+    only = [f"--only={stage}" for stage in STAGES]
+    with running_lab(tmp_path / "lab", TOPOLOGY, *only, "--no-verify") as stack:
         hosts = stack.workspace.inventory.hosts
         cluster, *others = hosts[0].vars["kubernetes_configuration"]
         own = {"apiVersion": cluster["apiVersion"], "kind": "InitConfiguration", "certificateKey": key}
