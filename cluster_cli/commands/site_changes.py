@@ -34,6 +34,10 @@ def switch(site: str, **rest: Any) -> None:
     applies the writes that it still lacks, and starts accepting writes. The
     formerly active site then replicates from SITE. Clients must reconnect.
 
+    If a database at SITE lags behind, the command waits for it before any
+    writes stop. It gives up if the backlog shrinks by less than a tenth in 30
+    seconds.
+
     If the topology sets `hook`, the command runs that program after the move,
     for example to change a DNS record. If the command is interrupted, the
     nodes finish the move by themselves, but they do not run the hook program.

@@ -19,7 +19,8 @@ from cluster_cli.topology.site_pairs import pairs
 from cluster_node.mysql import positions
 
 MAX_LAG_SECONDS = 2.5  # a site counts as caught up if it has no backlog and lags by at most this many seconds
-CATCH_UP_SECONDS = 30.0
+ROUND_SECONDS = 30.0
+MAX_SHARE_LEFT = 0.9  # a site makes progress if a round leaves at most this share of its backlog
 
 
 class DatabaseSite(LiveDatabase, LiveSite):
@@ -46,20 +47,25 @@ class DatabaseSite(LiveDatabase, LiveSite):
         return f"start the site's nodes (in a lab, with `cluster up`), then run: {command}"
 
     def catch_up(self, reports: Reports) -> Reports:
+        """Wait for as long as the backlog keeps shrinking. Meanwhile, clients still write to the other site."""
 
         def is_caught_up(current: Reports) -> bool:
             delays = (state.delay for state in current.states_at(self.name) if state.backlog == 0)
             return any(delay is not None and delay <= MAX_LAG_SECONDS for delay in delays)
 
-        reports = wait_until(self, reports, is_caught_up, CATCH_UP_SECONDS, self.describe_backlog)
-        if not is_caught_up(reports):
-            reason = (
-                f"after {CATCH_UP_SECONDS:g} s it still has {self.describe_backlog(reports)}; nothing was changed"
-            )
-            raise refusal_error(
-                f"{self.name} lags behind", reason, "wait until there are fewer writes; see: cluster status"
-            )
-        return reports
+        while True:
+            before = reports.backlog(self.name)
+            reports = wait_until(self, reports, is_caught_up, ROUND_SECONDS, self.describe_backlog)
+            if is_caught_up(reports):
+                return reports
+            after = reports.backlog(self.name)
+            if not before or after is None or after > before * MAX_SHARE_LEFT:
+                reason = (
+                    f"it still has {self.describe_backlog(reports)}, and has made little or no progress "
+                    f"in the last {ROUND_SECONDS:g} s; nothing was changed"
+                )
+                hint = "wait until there are fewer writes; see: cluster status"
+                raise refusal_error(f"{self.name} lags behind", reason, hint)
 
     def describe_loss(self, reports: Reports) -> tuple[str, ...]:
         states, old_site = reports.states_at(self.name), reports.pair.other(self.name)

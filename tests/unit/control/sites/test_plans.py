@@ -86,6 +86,24 @@ def test_a_switch_waits_for_replication_that_resumes_by_itself(plan, monkeypatch
     assert plan(switch, "main-west", reports(ACTIVE | PASSIVE)).will == "move the writes from main to main-west"
 
 
+def catch_up(monkeypatch, *backlogs):
+    """Wait for the second site. It has the first backlog now, and the next one after each round."""
+    first, *later = (reports(ACTIVE | site_states("main-west", 1, delay=1.0, backlog=left)) for left in backlogs)
+    monkeypatch.setattr(site, "wait_until", lambda *_: later.pop(0))
+    live = site.DatabaseSite("main-west", TOPOLOGY.databases["main-west"], SimpleNamespace(topology=TOPOLOGY))
+    return live.catch_up(first)
+
+
+def test_a_switch_waits_as_long_as_the_backlog_shrinks(monkeypatch):
+    assert catch_up(monkeypatch, 670, 400, 87, 0).backlog("main-west") == 0
+
+
+@pytest.mark.parametrize("backlogs", [(670, 700), (670, 400, 390), (0, 50), (None, 50)])
+def test_a_switch_is_refused_if_the_backlog_stays(monkeypatch, backlogs):
+    with pytest.raises(ClusterError, match="main-west lags behind"):
+        catch_up(monkeypatch, *backlogs)
+
+
 @pytest.mark.parametrize(("stored", "expected"), [({"west1"}, [1]), (set(), [1, 7])])
 def test_the_record_of_a_move_goes_to_all_nodes_only_if_the_first_one_fails(monkeypatch, stored, expected):
     node_counts = []
