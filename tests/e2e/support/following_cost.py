@@ -36,6 +36,8 @@ def compare(sites: TwoSites) -> dict[str, float]:
     primary = stack.status()["databases"]["main"]["primary"] or "east1"  # unknown in an idle Galera group
     client = next(node for node in sites.data_nodes["east"] if node not in (primary, state["source"]))
     address = stack.workspace.host(primary).address
+    # The client bypasses the load balancers, which the primary's firewall would not allow.
+    stack.on(primary, f"nft insert rule inet cluster input ip saddr {stack.workspace.host(client).address} accept")
     target = sysbench.Target(stack, client, client, "main", address, 3306, sites.password, WORKLOAD)
     sysbench.install(target)
     print(f"{primary} accepts the writes of {client}; {state['source']} sends them to {receiver}")
