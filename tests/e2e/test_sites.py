@@ -192,7 +192,7 @@ def test_the_primaries_of_both_sites_hand_over_before_they_restart(sites):
     path = sites.stack.folder / "topology.yml"
     path.write_text(path.read_text().replace("\n  main:\n", "\n  main:\n    settings: {back_log: 90}\n"))
     with sites.ledger("east") as ledger:
-        done = cluster("up", sites.stack.folder, "--only", "database", "--no-verify", timeout=900)
+        done = cluster("up", sites.stack.folder, "--no-verify", timeout=900)
         ledger.wait_for(ROWS, 60)
     verdict = sites.verdict(ledger)
     report("restart of both sites: gap", verdict.gap, "s", aim=GAP_SECONDS)
