@@ -3,8 +3,9 @@
 A snapshot counts as a backup only if its tags say that it is complete. A "copy" is a full or incremental backup of
 a database's data files.
 
-restic 0.17 and later cannot change tags while any backup is running. The tags are then stored in a "record": a
-small second snapshot whose tag `data:ID` names the snapshot to which its other tags apply.
+Tags cannot be changed while the repository is being checked, nor, from restic 0.17 on, while any backup is
+running. They are then stored in a "record": a small second snapshot whose tag `data:ID` names the snapshot to
+which its other tags apply.
 """
 
 import base64

@@ -36,6 +36,9 @@ from cluster_node.base.errors import BusyError, RefusedError
 from cluster_node.base.files import write_atomically
 
 LOCK = "repository"
+# A change of tags replaces a snapshot's file. `restic check` would report the missing file as damage.
+TAGS_LOCK = "repository-tags"
+ID_LENGTH = 64
 # This file holds the repository's id. If the file exists, a missing repository is an error and is not recreated.
 REPOSITORY_ID_FILE = f"{DATA_DIR}/repository"
 SUFFIXES = {"mariadb": "xbstream", "mysql": "tar"}  # file name suffix of a database copy, by engine
@@ -159,22 +162,33 @@ class Repository:
                 self.put_record(backup, [PROVEN, *owner_tags(backup)])
 
     def change_tags(self, backup: Backup, option: str, tags: Sequence[str]) -> bool:
-        """Run `restic tag` with an option for each tag. Return False if a running backup prevents that."""
+        """Run `restic tag` with an option for each tag. Return False if a backup or a check prevents that."""
         args = [arg for tag in tags for arg in (option, tag)]
         with hold_lock(LOCK, shared=True):  # keeps `prune` from running meanwhile
             if self.lock_options:
                 self.run("unlock")  # removes locks of killed processes
             try:
-                self.run("tag", *([] if self.lock_options else ["--no-lock"]), *args, backup.snapshot)
-            except LockedError:
+                with hold_lock(TAGS_LOCK, shared=True, wait=False):
+                    self.run("tag", *([] if self.lock_options else ["--no-lock"]), *args, backup.snapshot)
+            except (BusyError, LockedError):
                 return False
         return True
 
     def put_record(self, backup: Backup, tags: Sequence[str]) -> None:
         """Store tags for a backup in a record (see backup.py). It gets the backup's time, for the retention."""
         started = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(backup.at))
-        text = f"The data of {backup.id} is in the snapshot {backup.snapshot}.\n"
-        self.store(RECORD_FILE, [text.encode()], [DATA_PREFIX + backup.snapshot, *tags], "--time", started)
+        snapshot = self.full_id(backup.snapshot)
+        text = f"The data of {backup.id} is in the snapshot {snapshot}.\n"
+        self.store(RECORD_FILE, [text.encode()], [DATA_PREFIX + snapshot, *tags], "--time", started)
+
+    def full_id(self, snapshot: str) -> str:
+        """Return the whole id of a snapshot. restic 0.14 reports only the start of a new snapshot's id."""
+        if len(snapshot) == ID_LENGTH:
+            return snapshot
+        rows = json.loads(self.run("snapshots", "--json", "--no-lock", snapshot) or "[]") or []
+        if len(rows) != 1:
+            raise RepositoryError(f"restic does not find the snapshot {snapshot}, which it has just stored")
+        return str(rows[0]["id"])
 
     def forget(self, snapshots: Sequence[str]) -> None:
         """Remove leftovers, unless the repository is busy. The next `prune` deletes their data."""
@@ -215,7 +229,7 @@ class Repository:
 
     def check(self) -> None:
         """Read and check all data. Raises RepositoryError if something is damaged."""
-        with hold_lock(LOCK, shared=True):
+        with hold_lock(LOCK, shared=True), hold_lock(TAGS_LOCK):
             self.run("check", "--read-data", "--no-lock")
 
     @contextmanager

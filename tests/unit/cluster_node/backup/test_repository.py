@@ -44,9 +44,7 @@ def test_a_long_backup_delays_the_retention_but_no_other_backup(restic: Reposito
         try:
             copy = pool.submit(restic.put, replace(LOGS, id="full", kind="full"), slow_copy(), "r1")
             wait_for(lambda: any((tmp_path / "store/locks").iterdir()), 60, lambda: "restic took no lock")
-            stored = restic.put(LOGS, [b"changes"], "r2")
-            [(full_id, _)] = restic.snapshots()[1]  # restic 0.14 reports a short id
-            restic.commit(replace(stored, snapshot=full_id))
+            restic.commit(restic.put(LOGS, [b"changes"], "r2"))
             [logs], others = restic.snapshots()
             with restic.open_backup(logs) as stream:
                 assert (stream.read(), logs.position, others) == (b"changes", "1-1-9", [])
@@ -57,6 +55,23 @@ def test_a_long_backup_delays_the_retention_but_no_other_backup(restic: Reposito
         assert deletion.result() == ["logs"]
     backups, others = restic.snapshots()
     assert (backups, len(others)) == ([], 1), "only the uncommitted copy remains"
+
+
+def test_a_backup_during_a_check_removes_no_file_that_the_check_has_listed(restic, tmp_path, monkeypatch):
+    stored, run = restic.put(LOGS, [b"changes"], "r1"), restic.run
+    listed = set((tmp_path / "store/snapshots").iterdir())
+
+    def commit_during_the_check(*args):
+        if args[0] == "check":
+            restic.commit(stored)
+        return run(*args)
+
+    monkeypatch.setattr(restic, "run", commit_during_the_check)
+    restic.check()
+    assert listed <= set((tmp_path / "store/snapshots").iterdir())
+    [logs], others = restic.snapshots()
+    with restic.open_backup(logs) as stream:
+        assert (stream.read(), others) == (b"changes", [])
 
 
 def test_records_add_tags_to_their_snapshot() -> None:
