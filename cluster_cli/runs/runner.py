@@ -26,6 +26,7 @@ from cluster_cli.runs.ansible_output import AnsibleOutput
 from cluster_cli.runs.ansible_settings import WITHOUT_ARGUMENT_CHECKS, collections, launcher, strategy
 from cluster_cli.runs.leftovers import RUN_FOLDER_VARIABLE, SupervisedCommand
 from cluster_cli.runs.mitogen_inventory import for_mitogen
+from cluster_cli.runs.one_fork import serialize_forks
 from cluster_cli.runs.playbook_settings import PlaybookSettings
 from cluster_cli.runs.service_effects import CheckModeCorrector
 from cluster_cli.runs.stopping import StopController
@@ -190,6 +191,7 @@ def run_ansible(
         quiet=True,
     )
     runner.config.command = supervised.command([*([] if stages[0].file else launcher()), *runner.config.command])
+    serialize_forks()
     with supervised:
         runner.run()
     translator.end()
