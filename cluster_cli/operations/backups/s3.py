@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.memory_files import memory_file
 from cluster_cli.control.backup_nodes import backup_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.store import Secrets
@@ -103,22 +104,10 @@ def restic_options(credentials: Credentials) -> Iterator[ResticOptions]:
     ]
     environment = {name: value for name, value in os.environ.items() if not name.startswith("AWS_")}
     with ExitStack() as stack:
-        files = [
-            stack.enter_context(memory_file(CREDENTIALS_TEMPLATE.format(credentials.key_id, credentials.secret)))
-        ]
+        keys = CREDENTIALS_TEMPLATE.format(credentials.key_id, credentials.secret)
+        files = [stack.enter_context(memory_file(keys.encode()))]
         environment["AWS_SHARED_CREDENTIALS_FILE"] = f"/proc/self/fd/{files[0]}"
         if credentials.authority:
-            files.append(stack.enter_context(memory_file(credentials.authority)))
+            files.append(stack.enter_context(memory_file(credentials.authority.encode())))
             args += ["--cacert", f"/proc/self/fd/{files[1]}"]
         yield ResticOptions(tuple(args), environment, tuple(files))
-
-
-@contextmanager
-def memory_file(text: str) -> Iterator[int]:
-    """Yield the descriptor of a file that contains `text` and exists only in memory (memfd_create(2))."""
-    descriptor = os.memfd_create("cluster")
-    try:
-        os.write(descriptor, text.encode())
-        yield descriptor
-    finally:
-        os.close(descriptor)

@@ -2,7 +2,6 @@
 
 import base64
 import json
-import os
 import ssl
 import time
 from dataclasses import dataclass, field
@@ -16,6 +15,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, padding, rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
+from cluster_cli.base.memory_files import memory_file
 from cluster_cli.security.secrets.runner_secrets import AUTHORITY, RUNNER_SECRETS, SIGNING_KEY
 from cluster_cli.security.secrets.store import Secrets
 
@@ -79,9 +79,9 @@ class Credentials:
         certificate = self._issue("control", key.public_key(), CLIENT_DAYS, ExtendedKeyUsageOID.CLIENT_AUTH, names)
         context = ssl.create_default_context(cadata=self.authority_certificate().decode())
         context.minimum_version = ssl.TLSVersion.TLSv1_3
-        with os.fdopen(os.memfd_create("client"), "wb", buffering=0) as file:
-            file.write(certificate + key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()))
-            context.load_cert_chain(f"/proc/self/fd/{file.fileno()}")
+        private_key = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
+        with memory_file(certificate + private_key) as descriptor:
+            context.load_cert_chain(f"/proc/self/fd/{descriptor}")
         return context
 
     def signature(self, node_id: str) -> str:

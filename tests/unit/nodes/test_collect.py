@@ -1,8 +1,6 @@
 """Several commands and Python programs run on a node over a single connection."""
 
-import shlex
 import subprocess
-import sys
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -18,7 +16,7 @@ def node(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
     """Return a node whose commands run on this machine."""
 
     def run(host: SimpleNamespace, command: str, *, stdin: str, **_: object) -> ssh.CommandResult:
-        argv = ["sh", "-c", command.replace("python3", shlex.quote(sys.executable), 1)]
+        argv = ["sh", "-c", command.replace("python3", "/usr/bin/python3", 1)]  # the system's, as on a node
         process = subprocess.run(argv, input=stdin, capture_output=True, text=True, check=False)
         return ssh.CommandResult(host.name, process.returncode, process.stdout, process.stderr)
 
