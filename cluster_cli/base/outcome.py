@@ -2,9 +2,6 @@
 
 import json
 from dataclasses import dataclass
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -15,7 +12,7 @@ class Outcome:
     stdout: str
     stderr: str
 
-    def json(self, default: T) -> T:
+    def json[T](self, default: T) -> T:
         """Parse stdout as JSON. Return `default` if the command failed or printed no JSON of `default`'s type."""
         try:
             value = json.loads(self.stdout) if self.rc == 0 else default

@@ -3,7 +3,7 @@
 import json
 from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -13,12 +13,11 @@ from cluster_cli.commands.options import cluster_option, output_option, plain_op
 if TYPE_CHECKING:
     from cluster_cli.control.commands import Verb
 
-Function = TypeVar("Function", bound=Callable[..., Any])
 database_argument = click.argument("database", required=False, shell_complete=database_names)
 dry_run_option = click.option("--dry-run", "dry", is_flag=True, help="Only show what would be done, and why.")
 
 
-def operation_options(function: Function) -> Function:
+def operation_options[Function: Callable[..., Any]](function: Function) -> Function:
     """Add the options of all database commands: -C, --dry-run, -y, --plain, -o."""
     for option in (output_option, plain_option, yes_option, dry_run_option, cluster_option):
         function = option(function)

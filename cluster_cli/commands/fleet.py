@@ -3,7 +3,7 @@
 import json
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -12,7 +12,6 @@ from cluster_cli.commands.options import output_option, yes_option
 if TYPE_CHECKING:
     from cluster_cli.operations.fleet.fleet import Fleet
 
-Function = TypeVar("Function", bound=Callable[..., Any])
 fleet_option = click.option(
     "-f",
     "--fleet",
@@ -30,7 +29,7 @@ from_option = click.option(
 )
 
 
-def consent_option(name: str, text: str) -> Callable[[Function], Function]:
+def consent_option[Function: Callable[..., Any]](name: str, text: str) -> Callable[[Function], Function]:
     """Return an option that gives one cluster a consent of `cluster up`."""
     return click.option(name, metavar="NAME", multiple=True, help=f"Let this cluster {text}. Can be repeated.")
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -20,12 +20,10 @@ from cluster_cli.commands.options import (
 if TYPE_CHECKING:
     from cluster_cli.operations.rolling.changes import Options, Result
 
-Request = TypeVar("Request", bound="Options")
-Function = TypeVar("Function", bound=Callable[..., Any])
 nodes_argument = click.argument("nodes", nargs=-1, required=True, metavar="NODE...", shell_complete=node_names)
 
 
-def change_options(function: Function) -> Function:
+def change_options[Function: Callable[..., Any]](function: Function) -> Function:
     """Add the options of all commands that change nodes: -C, --dry-run, --no-apply, -y, --plain, -o."""
     dry_run_option = click.option(
         "--dry-run", "dry", is_flag=True, help="Only show the changes to the topology file."
@@ -42,7 +40,7 @@ def change_options(function: Function) -> Function:
     return function
 
 
-def run_change(
+def run_change[Request: "Options"](
     operation: "Callable[[Request], Result]", kind: type[Request], /, output: str, **options: Any
 ) -> None:
     """Run an operation with a request of this kind, print its result, and exit."""

@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import click
 from click.core import ParameterSource
@@ -14,7 +14,6 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.topology_file import FILE_NAME
 from cluster_cli.commands.completion import file_paths, node_names
 
-Function = TypeVar("Function", bound=Callable[..., Any])
 LAB_DIRECTORY = Path("inventories/lab")
 CLUSTER_ENV_VAR = "CLUSTER_TOPOLOGY"
 RESTORE = "--restore-from"  # with this option, CLUSTER is a new directory, even if a cluster of its name is known
@@ -179,7 +178,7 @@ def pass_to_subcommands(context: click.Context, cluster: str | None, output: str
         context.invoke(group.commands["list"], cluster=path, output=output)
 
 
-def cluster_decorator(
+def cluster_decorator[Function: Callable[..., Any]](
     callback: Callable[..., Path | None], envvar: str | None = None
 ) -> Callable[[Function], Function]:
     """Return a decorator that makes a command accept the cluster as an argument or with -C."""
@@ -220,7 +219,7 @@ group_cluster_option = click.option(
 )
 
 
-def make_output_option(json_description: str) -> Callable[[Function], Function]:
+def make_output_option[Function: Callable[..., Any]](json_description: str) -> Callable[[Function], Function]:
     """Return the option -o.
 
     Args:
@@ -264,7 +263,7 @@ plain_option = click.option(
 yes_option = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
 
 
-def detail_option(function: Function) -> Function:
+def detail_option[Function: Callable[..., Any]](function: Function) -> Function:
     """Add the options -v and -q, which set the parameter `detail`. If both are given, the last one wins."""
     verbose = click.option(
         "-v", "--verbose", "detail", flag_value="verbose", help="Also print every change and every check."

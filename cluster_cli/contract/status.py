@@ -3,14 +3,12 @@
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Generic, NamedTuple, TypeVar, cast
+from typing import NamedTuple, cast
 
 from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.host import Host
 from cluster_cli.topology.model import Topology
-
-Part = TypeVar("Part")
 
 
 @dataclass(frozen=True)
@@ -59,7 +57,7 @@ def no_split_brain(_part: object) -> bool:
 
 
 @dataclass(frozen=True)
-class Status(Generic[Part]):
+class Status[Part]:
     """A service's part of the status document, which `cluster status -o json` prints.
 
     `Part` is the type of that part, usually a dictionary of TypedDicts.

@@ -3,12 +3,9 @@
 from collections.abc import Callable
 from concurrent.futures import Future, wait
 from threading import Thread
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
-def run_with_progress(work: Callable[[], T], report: Callable[[], None], interval: float = 1.0) -> T:
+def run_with_progress[T](work: Callable[[], T], report: Callable[[], None], interval: float = 1.0) -> T:
     """Run `work` and return its result. Meanwhile, call `report` every `interval` seconds.
 
     Exceptions from either function propagate. If this program is interrupted, it exits without waiting for `work`.

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Generic, Literal, Protocol, TypeVar
+from typing import Any, Literal, Protocol
 
 from cluster_cli.contract.service import no_items
 from cluster_cli.control.live import Live
@@ -12,23 +12,20 @@ from cluster_cli.topology.site_pairs import Pair
 
 Verb = Literal["switchover", "failover", "rejoin", "recover", "replace", "fence", "unfence", "hold", "release"]
 SiteVerb = Literal["site-switch", "site-promote", "site-rejoin"]
-L = TypeVar("L", bound=Live)
-S = TypeVar("S", bound=Live)
-L_contra = TypeVar("L_contra", bound=Live, contravariant=True)
 
 
-class Operation(Protocol[L_contra]):
+class Operation[L: Live](Protocol):
     """A module or an object that implements a command. `make_plan` gets the `Live` and the command's options."""
 
     @property
     def make_plan(self) -> Callable[..., Plan]: ...
 
     @property
-    def carry_out(self) -> Callable[[L_contra, Plan], None]: ...
+    def carry_out(self) -> Callable[[L, Plan], None]: ...
 
 
 @dataclass(frozen=True)
-class Site(Generic[S]):
+class Site[S: Live]:
     """One site of an instance that has two.
 
     Attributes:
@@ -42,7 +39,7 @@ class Site(Generic[S]):
 
 
 @dataclass(frozen=True)
-class Control(Generic[L, S]):
+class Control[L: Live, S: Live]:
     """The commands of one service. Omit what the service does not offer.
 
     Attributes:

@@ -4,7 +4,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar
 
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
@@ -12,7 +12,6 @@ from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 
 TIMEOUT_SECONDS, QUESTION_SECONDS = 10.0, 6.0
-T = TypeVar("T")
 ProgressReporter = Callable[[str, str], None]
 RoleApplier = Callable[[Sequence[str], Mapping[str, Any]], None]
 
@@ -64,7 +63,7 @@ class Live(ABC):
         """Run a shell command as root. Pass secrets in `stdin`, never in the command."""
         return ssh.run(self.host(node), command, stdin=stdin, timeout=seconds, options=("ConnectTimeout=3",))
 
-    def on_all(self, nodes: Sequence[str], work: Callable[[str], T]) -> dict[str, T]:
+    def on_all[T](self, nodes: Sequence[str], work: Callable[[str], T]) -> dict[str, T]:
         """Call `work` for these nodes in parallel, and return the results by node.
 
         If calls fail, the first error is raised after all calls have finished.

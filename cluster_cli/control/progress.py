@@ -5,8 +5,7 @@ from dataclasses import replace
 from typing import Any, cast
 
 from cluster_cli.base.events import Step
-from cluster_cli.control.commands import L
-from cluster_cli.control.live import ProgressReporter, RoleApplier
+from cluster_cli.control.live import Live, ProgressReporter, RoleApplier
 from cluster_cli.render.stages import stages_for
 from cluster_cli.render.workspace import short_path
 from cluster_cli.runs.outcome import Outcome, collect_errors
@@ -14,7 +13,7 @@ from cluster_cli.runs.run import Run
 from cluster_cli.runs.runner import converge
 
 
-def in_run(live: L, run: Run, stage: str) -> L:
+def in_run[L: Live](live: L, run: Run, stage: str) -> L:
     """Return a copy of `live` that reports progress and applies roles in this stage of a run."""
     fields = {"report": progress_reporter(run, stage), "apply": role_applier(run, live.stage)}
     return cast("L", replace(cast("Any", live), **fields))

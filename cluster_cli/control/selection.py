@@ -3,11 +3,12 @@
 from collections.abc import Sequence
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.control.commands import L, Site
+from cluster_cli.control.commands import Site
+from cluster_cli.control.live import Live
 from cluster_cli.topology.problems import did_you_mean
 
 
-def select_instance(instances: Sequence[L], kind: str, name: str | None, node: str | None) -> L:
+def select_instance[L: Live](instances: Sequence[L], kind: str, name: str | None, node: str | None) -> L:
     """Return the instance that the user named. Raises ClusterError (exit 2), which calls an instance a `kind`.
 
     Without a name, return the only instance on `node`, or else the only instance. If instances of several
@@ -31,7 +32,7 @@ def select_instance(instances: Sequence[L], kind: str, name: str | None, node: s
     )
 
 
-def select_sites(sites: Sequence[Site[L]], name: str) -> list[Site[L]]:
+def select_sites[L: Live](sites: Sequence[Site[L]], name: str) -> list[Site[L]]:
     """Return the sites that `name` refers to. Raises ClusterError (exit 2) if there are none.
 
     `name` is either the name of one entry of a pair, or a value of the nodes' `site` field.
@@ -48,7 +49,7 @@ def select_sites(sites: Sequence[Site[L]], name: str) -> list[Site[L]]:
     return matches
 
 
-def unknown_site_error(sites: Sequence[Site[L]], name: str) -> ClusterError:
+def unknown_site_error[L: Live](sites: Sequence[Site[L]], name: str) -> ClusterError:
     """Return the error for a name that selects none of these sites."""
     if not sites:
         hint = "add one with `second_site`; see docs/how-to/second-site.md"

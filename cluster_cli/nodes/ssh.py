@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeVar
 
 from cluster_cli.base.errors import Exit
 from cluster_cli.contract.connection import NO_REMOTE_COMMAND, path_option
@@ -14,7 +13,6 @@ from cluster_cli.contract.host import Host
 from cluster_cli.platforms import PYTHON_PATH
 
 MAX_PARALLEL = 16
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -126,7 +124,7 @@ def shell_quote(text: str) -> str:
     return "'" + text.replace("'", "'\\''") + "'"
 
 
-def on_all(hosts: Iterable[Host], work: Callable[[Host], T]) -> dict[str, T]:
+def on_all[T](hosts: Iterable[Host], work: Callable[[Host], T]) -> dict[str, T]:
     """Run `work` for all hosts in parallel. Return the results by node, in the given order."""
     hosts = list(hosts)
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL) as pool:

@@ -20,7 +20,7 @@ REQUIRED_PACKAGES = (
     "ruamel.yaml",
     "cryptography",
 )
-MIN_PYTHON = (3, 11)
+MIN_PYTHON = (3, 15)
 
 
 def examine(cluster: Path | None, engine: str | None) -> list[Check]:
@@ -38,7 +38,7 @@ def python_checks() -> Iterator[Check]:
     """Check Python and the required packages."""
     python_version = ".".join(map(str, sys.version_info[:3]))
     is_supported = sys.version_info[:2] >= MIN_PYTHON
-    yield Check("python", "ok" if is_supported else "fail", python_version, "install Python 3.11 or newer")
+    yield Check("python", "ok" if is_supported else "fail", python_version, "install Python 3.15 or newer")
     for name in REQUIRED_PACKAGES:
         try:
             yield Check(name, "ok", version(name), "")

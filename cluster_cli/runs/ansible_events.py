@@ -162,7 +162,7 @@ def error_message(res: RawData) -> str:
     if "censored" in res:
         return "the output is hidden, because this task uses secrets"
     for item in res.get("results") or ():
-        if isinstance(item, dict) and (item.get("failed") or "exception" in item):  # 2.21 omits "failed"
+        if isinstance(item, dict) and (item.get("failed") or "exception" in item):  # "failed" can be missing
             return error_message(item)
     parts = [str(res.get("msg") or "").strip()]
     if not parts[0] or NO_REASON.search(parts[0]):

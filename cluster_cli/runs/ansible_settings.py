@@ -12,9 +12,7 @@ from pathlib import Path
 from cluster_cli.base.paths import PACKAGE
 
 ACCELERATE_VARIABLE = "CLUSTER_ACCELERATE"
-NEWEST_SUPPORTED = (2, 21)  # the newest version of ansible-core that Mitogen 0.3.54 supports
-# the versions of ansible-core that the strategy `accelerated` was tested with
-TESTED_VERSIONS = ((2, 19), (2, 21))
+TESTED_VERSION = (2, 22)  # of ansible-core. Mitogen and the strategy `accelerated` use its internals.
 BUNDLED_COLLECTIONS = PACKAGE / "collections"
 OWN_STRATEGY = "cluster.core.accelerated"
 # To save time, skip the task in which Ansible checks the variables of each role. That task has the tag `always`.
@@ -26,19 +24,15 @@ WITHOUT_ARGUMENT_CHECKS = "--skip-tags=always"
 def strategy() -> dict[str, str]:
     """Return the environment variables that select the strategy, or {} to use Ansible's default strategy."""
     folder = mitogen_plugin_folder()
-    if (
-        os.environ.get(ACCELERATE_VARIABLE) == "0"
-        or folder is None
-        or package_version("ansible-core") > NEWEST_SUPPORTED
-    ):
+    is_tested = package_version("ansible-core") == TESTED_VERSION
+    if os.environ.get(ACCELERATE_VARIABLE) == "0" or folder is None or not is_tested:
         return {}
-    name = OWN_STRATEGY if package_version("ansible-core") in TESTED_VERSIONS else "mitogen_linear"
-    return {"ANSIBLE_STRATEGY_PLUGINS": str(folder), "ANSIBLE_STRATEGY": name}
+    return {"ANSIBLE_STRATEGY_PLUGINS": str(folder), "ANSIBLE_STRATEGY": OWN_STRATEGY}
 
 
 def launcher() -> list[str]:
     """Return the prefix of the command line that makes `ansible-playbook` start faster, or [] if there is none."""
-    if strategy().get("ANSIBLE_STRATEGY") != OWN_STRATEGY:
+    if not strategy():
         return []
     return [sys.executable, "-P", "-m", "cluster_cli.runs.quick_start"]
 

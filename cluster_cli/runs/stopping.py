@@ -11,7 +11,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from time import monotonic
 from types import FrameType
-from typing import TypeVar
 
 from cluster_cli.base.events import Event, Step
 from cluster_cli.runs.interruption import redirect_terminal_output, use_signal_handler
@@ -20,7 +19,6 @@ from cluster_cli.runs.interruption import redirect_terminal_output, use_signal_h
 # second signal.
 UNATTENDED_SECONDS = 20
 POLL_SECONDS = 0.1  # a signal that the kernel delivers to another thread does not wake the main thread
-T = TypeVar("T")
 
 
 @dataclass
@@ -64,7 +62,7 @@ class StopController:
         with use_signal_handler(self.handle_signal):
             yield
 
-    def run_all(self, jobs: Sequence[Callable[[], T]]) -> list[T]:
+    def run_all[T](self, jobs: Sequence[Callable[[], T]]) -> list[T]:
         """Run the jobs in parallel while handling signals, and return their results.
 
         Each job must poll `must_stop_now`. If a job raises an exception, the other jobs are stopped first, and

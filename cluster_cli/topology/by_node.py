@@ -1,7 +1,6 @@
 """Look up services by node. Each mapping is computed once per topology, and omits nodes without a service."""
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import TypeVar
 
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.databases import Database
@@ -9,11 +8,10 @@ from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.web import Web
 
-T = TypeVar("T")
-ByNode = Mapping[str, Mapping[str, T]]  # by node, then by the name of the service
+type ByNode[T] = Mapping[str, Mapping[str, T]]  # by node, then by the name of the service
 
 
-def by_node(services: Mapping[str, T], nodes: Callable[[T], Iterable[str]]) -> ByNode[T]:
+def by_node[T](services: Mapping[str, T], nodes: Callable[[T], Iterable[str]]) -> ByNode[T]:
     """Return the services of each node.
 
     Args:

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
-from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any, Concatenate
 from weakref import finalize
 
 if TYPE_CHECKING:
     from cluster_cli.topology.model import Topology
 
-P = ParamSpec("P")
-R = TypeVar("R")
 
 _results: dict[int, dict[Any, Any]] = {}  # the key is `id(topology)`; an entry is deleted with its topology
 
 
-def cached_per_topology(function: Callable[Concatenate[Topology, P], R]) -> Callable[Concatenate[Topology, P], R]:
+def cached_per_topology[**P, R](
+    function: Callable[Concatenate[Topology, P], R],
+) -> Callable[Concatenate[Topology, P], R]:
     """Return the function with a cache, so that it runs once for each topology and set of arguments.
 
     All callers get the same result object, and must not change it. The result must not refer to the topology,

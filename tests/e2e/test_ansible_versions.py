@@ -1,10 +1,9 @@
 """The README's lab works alike with the oldest and the newest ansible-core that pyproject.toml allows.
 
-Each version is installed into an environment of its own. The newest needs a newer Python than `cluster` does.
+Each version is installed into an environment of its own.
 """
 
 import re
-import shutil
 import subprocess
 import sys
 import tomllib
@@ -20,8 +19,6 @@ from .support.data_tier import only_in_drills
 pytestmark = only_in_drills
 
 UV = Path(sys.executable).with_name("uv")
-NEW_PYTHONS = ("python3.14", "python3.13", "python3.12")
-NO_PYTHON = f"the newest ansible-core needs one of {', '.join(NEW_PYTHONS)} in PATH, or micromamba to install one"
 SUBNET = "10.89.240.0/24"
 EDITS = {
     "engine: nginx}": 'engine: nginx, config: "gzip on;"}',
@@ -43,20 +40,9 @@ def allowed_versions() -> tuple[str, str]:
     return f"ansible-core=={match[1]}", f"ansible-core==2.{int(match[2]) - 1}.*"
 
 
-def find_new_python(folder: Path) -> str:
-    """Return the path of a Python for the newest ansible-core. If this machine has none, install one."""
-    for path in filter(None, map(shutil.which, NEW_PYTHONS)):
-        if subprocess.run([path, "-V"], capture_output=True, check=False).returncode == 0:  # may be an empty shim
-            return path
-    if not shutil.which("micromamba"):
-        pytest.fail(NO_PYTHON, pytrace=False)
-    subprocess.run(["micromamba", "create", "-qy", "-p", folder, "-c", "conda-forge", "python=3.13"], check=True)
-    return str(folder / "bin/python")
-
-
-def install(folder: Path, python: str, requirement: str) -> Path:
+def install(folder: Path, requirement: str) -> Path:
     """Install this checkout with an ansible-core. Return the path of the command."""
-    subprocess.run([UV, "venv", "-q", "--python", python, folder], check=True)
+    subprocess.run([UV, "venv", "-q", "--python", sys.executable, folder], check=True)
     subprocess.run([UV, "pip", "install", "-q", "--python", folder, "-e", CHECKOUT, requirement], check=True)
     return folder / "bin/cluster"
 
@@ -66,8 +52,8 @@ def programs(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
     """Return the command `cluster` with each version of ansible-core."""
     folder, (oldest, newest) = tmp_path_factory.mktemp("versions"), allowed_versions()
     return {
-        "oldest": install(folder / "oldest", sys.executable, oldest),
-        "newest": install(folder / "newest", find_new_python(folder / "python"), newest),
+        "oldest": install(folder / "oldest", oldest),
+        "newest": install(folder / "newest", newest),
     }
 
 

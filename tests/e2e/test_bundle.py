@@ -9,6 +9,7 @@ import json
 import os
 import shlex
 import subprocess
+import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -81,7 +82,8 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
         assert holder.stdout.readline() == "ready\n"
         closed = Site(folder, holder.pid)
         assert closed.run("podman images --quiet 2>/dev/null") == ""
-        closed.run("tar -xf software.tar; cluster-bundle/install program; rm -r cluster-bundle")
+        python = Path(sys.executable).resolve()  # without the packages of this environment
+        closed.run(f"tar -xf software.tar; PYTHON={python} cluster-bundle/install program; rm -r cluster-bundle")
         try:
             yield closed
         finally:

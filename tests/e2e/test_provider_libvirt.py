@@ -27,7 +27,7 @@ from cluster_cli.providers.virtual.order import order_for
 from cluster_cli.providers.vsphere.clone import REPORT_HOST_KEY
 
 from .support.machine_life import Site, Unbooted, live_through, open_site, refuse_namesake, switch_power
-from .support.platform_tools import debian_python
+from .support.platform_tools import debian_program, libvirt_python
 
 URI, POOL, IMAGE = "test:///default", "default-pool", "debian.qcow2"
 
@@ -51,12 +51,12 @@ class Machines(Unbooted, LibvirtMachines):
 def libvirt() -> Any:
     with suppress(ImportError):
         return import_module("libvirt")
-    variables = debian_python("python3-libvirt")
-    libraries = sorted(Path(variables["LD_LIBRARY_PATH"]).glob("*.so.*"))
+    folder = libvirt_python()
+    libraries = sorted(folder.glob("**/lib/*-linux-gnu/*.so.*"))
     for library in libraries * 3:  # a library loads once those that it needs are loaded
         with suppress(OSError):
             ctypes.CDLL(str(library))
-    sys.path.append(variables["PYTHONPATH"])
+    sys.path.append(str(folder))
     return import_module("libvirt")
 
 
@@ -148,8 +148,8 @@ def test_a_wrong_image_stops_a_replacement_before_the_old_machine_is_deleted(sit
 
 
 def cloud_init(*args: str | Path) -> None:
-    variables = debian_python("cloud-init")
-    program = Path(variables["PYTHONPATH"]).parents[2] / "bin/cloud-init"
+    folder = debian_program("cloud-init")
+    program, variables = folder / "usr/bin/cloud-init", {"PYTHONPATH": f"{folder}/usr/lib/python3/dist-packages"}
     done = subprocess.run(["/usr/bin/python3", program, *args], env=os.environ | variables, capture_output=True)
     assert done.returncode == 0, done
 

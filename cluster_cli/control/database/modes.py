@@ -1,7 +1,6 @@
 """List the replication modes, and look up a mode's functions for a command."""
 
 from collections.abc import Mapping
-from typing import TypeVar
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.control.database import standby
@@ -17,7 +16,6 @@ MODES: Mapping[str, Mode] = {
     "replication": REPLICATION,
 }
 DB_COMMANDS = ("hold", "release")  # subcommands of `cluster db`
-Functions = TypeVar("Functions")
 
 
 def get_mode(live: LiveDatabase) -> Mode:
@@ -25,7 +23,7 @@ def get_mode(live: LiveDatabase) -> Mode:
     return MODES[live.database.mode]
 
 
-def require_support(live: LiveDatabase, functions: Functions | None, command: str) -> Functions:
+def require_support[Functions](live: LiveDatabase, functions: Functions | None, command: str) -> Functions:
     """Return the mode's `functions` for `command`. Raises ClusterError (exit 2) if the mode has none."""
     if functions is None:
         reason, hint = get_mode(live).missing_commands[command]

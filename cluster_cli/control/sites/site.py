@@ -2,7 +2,6 @@
 
 from abc import abstractmethod
 from collections.abc import Iterable
-from typing import TypeVar
 
 from cluster_cli.contract.site_reports import Reports
 from cluster_cli.control.commands import Site
@@ -42,10 +41,7 @@ class LiveSite(Live):
         """Return the environment variables that describe this site (docs/how-to/second-site.md)."""
 
 
-S = TypeVar("S", bound=LiveSite)
-
-
-def pair_site(live: S, data_nodes: Iterable[str]) -> Site[S]:
+def pair_site[S: LiveSite](live: S, data_nodes: Iterable[str]) -> Site[S]:
     """Return a site of a pair, at the location of its data nodes."""
     locations = {live.workspace.topology.nodes[node].site for node in data_nodes}
     return Site(live, locations.pop() if len(locations) == 1 else None, site_pair(live))

@@ -2,7 +2,6 @@
 
 import time
 from collections.abc import Callable, Iterator, Sequence
-from typing import TypeVar
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.drill_client import ClientControl, control_of
@@ -12,7 +11,6 @@ from cluster_cli.operations.drills.declared_clients import read_entries
 from cluster_cli.operations.drills.measures import ClientMeasurement, measure_client
 from cluster_cli.render.workspace import Workspace
 
-T = TypeVar("T")
 QUIET_SECONDS = 5  # the clients also run this long after the change
 
 
@@ -29,7 +27,9 @@ def processes(controls: Sequence[ClientControl]) -> Iterator[ClientProcess]:
             )
 
 
-def under_clients(before: Workspace, change: Callable[[], T]) -> tuple[T, list[ClientMeasurement], dict[str, str]]:
+def under_clients[T](
+    before: Workspace, change: Callable[[], T]
+) -> tuple[T, list[ClientMeasurement], dict[str, str]]:
     """Make a change while the clients of the old topology run.
 
     Returns:

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Literal, TypeVar
+from typing import Literal
 
 from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
@@ -20,7 +20,6 @@ from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.runners import Runner
 
 START_SECONDS = 20
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -128,7 +127,7 @@ class Site:
             time.sleep(0.3)
         return None
 
-    def _on_all(self, names: Sequence[str], work: Callable[[str], T]) -> dict[str, T]:
+    def _on_all[T](self, names: Sequence[str], work: Callable[[str], T]) -> dict[str, T]:
         with ThreadPoolExecutor() as pool:
             return dict(zip(names, pool.map(work, names), strict=True))
 

@@ -7,7 +7,6 @@ mistake them for manual changes.
 
 from collections.abc import Callable, Collection, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from typing import TypeVar
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.providers.containers.command import error_text
@@ -16,7 +15,6 @@ from cluster_cli.services.distance import CUT_TABLE, LIST_CUTS_COMMAND, cut_comm
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.site_addresses import addresses_at, site_names
 
-T = TypeVar("T")
 RULES_FILE = "/var/lib/cluster-cut.nft"
 UNIT_FILE = "/usr/lib/systemd/system/cluster-cut.service"
 BOOT_LINK = "/usr/lib/systemd/system/sysinit.target.wants/cluster-cut.service"
@@ -105,7 +103,7 @@ def load_rules(lab: Lab, node: str) -> None:
         )
 
 
-def in_parallel(work: Callable[[str], T], nodes: Iterable[str]) -> list[T]:
+def in_parallel[T](work: Callable[[str], T], nodes: Iterable[str]) -> list[T]:
     """Run `work` for all nodes in parallel, and return the results."""
     with ThreadPoolExecutor(PARALLEL_NODES) as pool:
         return list(pool.map(work, nodes))

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import fields, replace
 from functools import cached_property
 from math import ceil
-from typing import Any, TypeVar
+from typing import Any
 
 from cluster_cli.base.events import Event
 
@@ -26,7 +26,6 @@ PUBLIC_PARTS = re.compile(
     re.DOTALL,
 )
 URLSAFE = str.maketrans("+/", "-_")
-E = TypeVar("E", bound=Event)
 
 
 class Redactor:
@@ -49,7 +48,7 @@ class Redactor:
             return text
         return self._pattern.sub(lambda match: f"[secret {self._names[match[0]]}]", text)
 
-    def clean_event(self, event: E) -> E:
+    def clean_event[E: Event](self, event: E) -> E:
         """Return the event with its secrets redacted."""
         if not self._names:
             return event

@@ -77,10 +77,22 @@ def vsphere_simulator() -> Path:
     return cached("vcsim", build) / "vcsim"
 
 
-def debian_python(package: str) -> dict[str, str]:
-    """Return the environment variables with which this Python imports the modules of a Debian package."""
-    if Path(sys.executable).resolve() != Path("/usr/bin/python3").resolve():
-        pytest.skip(f"Debian's {package} needs an environment that was made with /usr/bin/python3")
-    folder = cached(f"{package}-{sys.implementation.cache_tag}", lambda target: unpack(target, package))
-    libraries = ":".join(map(str, folder.glob("usr/lib/*-linux-gnu")))
-    return {"PYTHONPATH": str(folder / "usr/lib/python3/dist-packages"), "LD_LIBRARY_PATH": libraries}
+def debian_program(package: str) -> Path:
+    """Return the folder into which a Debian package is unpacked."""
+    return cached(package, lambda folder: unpack(folder, package))
+
+
+def libvirt_python() -> Path:
+    """Return a folder with the module `libvirt`, built for this Python, and with Debian's libraries."""
+
+    def build(folder: Path) -> None:
+        for program in ("cc", "pkg-config"):
+            need(program, "build libvirt-python")
+        unpack(folder, "libvirt-dev", "libvirt0")
+        [descriptions] = folder.glob("usr/lib/*-linux-gnu/pkgconfig")
+        for file in descriptions.glob("libvirt*.pc"):
+            file.write_text(file.read_text().replace("=/usr", f"={folder}/usr"))
+        command = [sys.executable, "-m", "pip", "install", "-q", "--no-cache-dir", "-t", folder, "libvirt-python"]
+        subprocess.run(command, env=os.environ | {"PKG_CONFIG_PATH": str(descriptions)}, check=True)
+
+    return cached(f"libvirt-python-{sys.implementation.cache_tag}", build)

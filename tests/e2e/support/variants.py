@@ -6,13 +6,11 @@ A comment `# Variants: A B` in a test module names them. The group `drill/MODULE
 
 import os
 from collections.abc import Mapping
-from typing import TypeVar
 
-T = TypeVar("T")
 VARIABLE = "CLUSTER_VARIANT"
 
 
-def chosen(variants: Mapping[str, T]) -> list[T]:
+def chosen[T](variants: Mapping[str, T]) -> list[T]:
     """Return the variants that this run tests, of those that are given by name."""
     name = os.environ.get(VARIABLE)
     return [variants[name]] if name else list(variants.values())

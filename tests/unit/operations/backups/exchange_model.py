@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from cluster_cli.services.database.restore_note import Note
 
@@ -100,10 +100,9 @@ class Killable(Protocol):
     events_left: int
 
 
-Model = TypeVar("Model", bound=Killable)
-
-
-def killed_at_every_point(make_model: Callable[[], Model], action: Callable[[Model], object]) -> Iterator[Model]:
+def killed_at_every_point[Model: Killable](
+    make_model: Callable[[], Model], action: Callable[[Model], object]
+) -> Iterator[Model]:
     """Interrupt `action` at every possible point, and yield the model after each interruption.
 
     Each attempt uses a new model, and kills the process one event later than the previous attempt did.

@@ -13,7 +13,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TypedDict, TypeVar
+from typing import TypedDict
 
 UNSHARED = ("-o", "ControlPath=none", "-o", "BatchMode=yes")
 SHOW_SOURCE, CHECK_SUDO = "echo cluster-source $SSH_CONNECTION", "sudo -n true"
@@ -24,7 +24,6 @@ REFUSAL = re.compile(
     r".*(Permission denied|Too many authentication|administratively prohibited|Host key verification failed"
     r"|Unable to negotiate|sudo(?:-rs)?: ).*"
 )
-T = TypeVar("T")
 
 
 class Route(TypedDict):
@@ -89,7 +88,7 @@ def log_in(ssh: Sequence[str], command: str, environment: Mapping[str, str], dea
         pause *= 2
 
 
-def for_each(names: Collection[str], work: Callable[[str], T]) -> dict[str, T]:
+def for_each[T](names: Collection[str], work: Callable[[str], T]) -> dict[str, T]:
     """Return the result of `work` for each node. Several nodes are handled at once."""
     with ThreadPoolExecutor(PARALLEL) as pool:
         return dict(zip(names, pool.map(work, names), strict=True))

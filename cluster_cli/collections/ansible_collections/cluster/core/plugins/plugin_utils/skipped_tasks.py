@@ -4,10 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible import release
 from ansible._internal import _task
 from ansible.errors import AnsibleError
-from ansible.executor import task_result
 from ansible.template import Templar
 
 
@@ -20,9 +18,6 @@ def result_if_skipped(host: Any, task: Any, variables: dict[str, Any]) -> tuple[
         condition = "a package is missing"
     if condition is None:
         return ()
-    if release.__version__.startswith("2.19."):
-        result = {"changed": False, "skipped": True, "skip_reason": "Conditional result was False"}
-        return (task_result._RawTaskResult(host, task, result | {"false_condition": condition}, {}),)
     with _task.TaskContext.create(task=task, task_vars=dict(variables), host_name=host.name):
         unified = _task.UnifiedTaskResult.record_conditional_false(condition)
         unified.finalize_registered_values()
