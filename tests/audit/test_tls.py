@@ -13,7 +13,7 @@ import pytest
 from tests.e2e.conftest import Stack, running_lab
 from tests.e2e.support.command import cluster
 
-SSLYZE_VERSION = "6.3.1"
+SSLYZE_VERSION = "7.1.0"
 TIMEOUT = 300
 LAB = """\
 name: audit-tls
@@ -49,7 +49,7 @@ def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
 
 @pytest.fixture(scope="module")
 def sslyze() -> Path:
-    """Install sslyze in a separate environment, because it needs an older version of `cryptography`."""
+    """Install sslyze in a separate environment, because it limits the version of `cryptography`."""
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
     folder = cache / "cluster" / f"sslyze-{SSLYZE_VERSION}"
     program = folder / "bin" / "sslyze"
