@@ -1,11 +1,12 @@
 """Declare the groups of nodes of Spark, and their drills."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.drills import DrillClient, DrillTarget
 from cluster_cli.contract.members import Members
 from cluster_cli.services.spark.network import MASTER_PORT, NAME
+from cluster_cli.services.spark.properties import SILENT_SECONDS
 from cluster_cli.services.spark.status import STATUS
 from cluster_cli.services.spark.variables import unit
 from cluster_cli.topology.fields import SECOND
@@ -50,12 +51,25 @@ def members(topology: Topology) -> tuple[Members, ...]:
     )
 
 
+def takeover_seconds(topology: Topology, nodes: Iterable[str]) -> int:
+    """Return how long Spark can be without a master after the loss of one of these nodes.
+
+    The active master also steps down when it loses its connection to ZooKeeper.
+    """
+    spark = topology.spark
+    if not spark or not (keeper := topology.coordination.get(spark.coordination or "")):
+        return 0
+    if not (deposing := {*nodes} & {*spark.masters, *keeper.nodes}):
+        return 0
+    is_awaited = deposing & {*spark.workers, *spark.clients}
+    return min(SESSION_SECONDS, keeper.max_session // SECOND) + (SILENT_SECONDS if is_awaited else 0)
+
+
 def drills(topology: Topology) -> Iterator[DrillTarget]:
     """Yield the masters and the workers. One client looks for the active master, and one runs jobs."""
     if not (spark := topology.spark):
         return
     masters, workers, _ = members(topology)
-    keeper = topology.coordination.get(spark.coordination or "")
     clients = (
         DrillClient("spark master", "spark.drill_master", nodes=spark.clients),
         DrillClient("spark jobs", "spark.drill_jobs", nodes=spark.clients, start_seconds=180),
@@ -68,7 +82,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
         clients=clients,
         leader=lambda document: STATUS.of(document)["active"],
         needs_force="" if len(spark.masters) > 1 else "it has only one master",
-        takeover_seconds=min(SESSION_SECONDS, keeper.max_session // SECOND) if keeper else 0,
+        takeover_seconds=takeover_seconds(topology, spark.masters),
     )
     yield DrillTarget(
         "spark/workers",
@@ -77,4 +91,5 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
         0,  # its port changes with each start
         clients=clients,
         needs_force="" if len(spark.workers) > 1 else "it has only one worker",
+        takeover_seconds=takeover_seconds(topology, spark.workers),
     )

@@ -9,6 +9,7 @@ from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.spark import Spark
 
+SILENT_SECONDS = 30  # a new master waits so long for silent workers and drivers, and then ends those drivers' jobs
 DATA = "/var/lib/cluster-spark"
 ZNODE = "/spark"
 # Properties on which the firewall, the checks or the security depend, by their beginning.
@@ -59,8 +60,7 @@ def server_properties(topology: Topology, spark: Spark) -> dict[str, str]:
         "spark.port.maxRetries": 0,
         "spark.ssl.enabled": True,
         "spark.ssl.protocol": "TLSv1.3",
-        # A new master waits as many seconds for silent workers and drivers, and then ends those drivers' jobs.
-        "spark.worker.timeout": 30,
+        "spark.worker.timeout": SILENT_SECONDS,
         "spark.worker.cleanup.enabled": True,
         "spark.history.fs.logDirectory": f"file://{event_folder(spark)}",
         "spark.history.fs.cleaner.enabled": True,
