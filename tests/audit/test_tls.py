@@ -63,7 +63,7 @@ def sslyze() -> Path:
 def scan(sslyze: Path, stack: Stack, profile: str, address: str, port: int) -> tuple[dict[str, Any], str]:
     """Return the report about an endpoint, as data and as text."""
     report = stack.folder / f"sslyze-{address}-{port}.json"
-    argv = [sslyze, f"--mozilla_config={profile}", "--certinfo_ca_file", stack.folder / "root.pem"]
+    argv = [sslyze, f"--tls_config={profile}", "--certinfo_ca_file", stack.folder / "root.pem"]
     argv += ["--compression", "--reneg", "--heartbleed", "--json_out", report, f"{address}:{port}"]
     process = subprocess.run(argv, capture_output=True, text=True, timeout=TIMEOUT, check=False)
     verdict = (
