@@ -21,6 +21,9 @@ def command(database: str | None, to: str | None, **rest: Any) -> None:
     seconds. You can omit DATABASE if the cluster has only one database. You
     can also omit it if the cluster has no database and only one cache.
 
+    If the new node of a database lags behind, the command waits for it before
+    any writes stop. It gives up if that node comes no closer for 10 seconds.
+
     \b
     cluster switchover main --to db2
     cluster switchover --dry-run           show what would be done

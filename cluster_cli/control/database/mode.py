@@ -36,13 +36,13 @@ class Switchover:
     Attributes:
         candidates: `candidates(live, to)` returns the possible new primaries. `to` is the node that the operator
             named, or None.
-        describe_backlog: `describe_backlog(live, old, new)` returns a text about the changes that the new node
-            must apply first, or "" if it has nearly caught up.
+        backlog: `backlog(live, old, new)` returns the number of transactions that the new node must apply first,
+            or None if it has nearly caught up.
         move: `move(live, old, new)` moves the writes.
     """
 
     candidates: Callable[[LiveDatabase, str | None], Candidates]
-    describe_backlog: Callable[[LiveDatabase, str | None, str], str]
+    backlog: Callable[[LiveDatabase, str | None, str], int | None]
     move: Callable[[LiveDatabase, str | None, str], None]
 
 

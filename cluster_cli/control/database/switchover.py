@@ -1,12 +1,14 @@
 """Make another node of a database accept the writes. No write is lost."""
 
+import math
 import time
 
+from cluster_cli.base.counts import count
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
 from cluster_cli.control.plan import Plan, refusal_error, refuse_unknown_nodes
 
-CATCH_UP_SECONDS = 10.0
+STALL_SECONDS = 10.0
 POLL_SECONDS = 0.3
 
 
@@ -35,12 +37,18 @@ def carry_out(live: LiveDatabase, plan: Plan) -> None:
 
 
 def wait_until_caught_up(live: LiveDatabase, old: str | None, new: str) -> None:
-    """Wait until the new node has nearly caught up. Meanwhile, clients still write to the old node."""
-    deadline = time.monotonic() + CATCH_UP_SECONDS
-    while backlog := get_mode(live).switchover.describe_backlog(live, old, new):
-        if time.monotonic() > deadline:
-            reason = f"after {CATCH_UP_SECONDS:g} s it still has {backlog} to apply"
+    """Wait until the new node has nearly caught up. Meanwhile, clients still write to the old node.
+
+    Raises ClusterError if the backlog reaches no new low for STALL_SECONDS.
+    """
+    lowest, lowest_at = math.inf, 0.0
+    while (backlog := get_mode(live).switchover.backlog(live, old, new)) is not None:
+        progress = f"{count(backlog, 'transaction')} to apply"
+        if backlog < lowest:
+            lowest, lowest_at = backlog, time.monotonic()
+        elif time.monotonic() - lowest_at > STALL_SECONDS:
+            reason = f"it still has {progress}, and has come no closer for {STALL_SECONDS:g} s"
             hint = "wait until there are fewer writes, or choose another node: --to NODE"
             raise refusal_error(f"{new} has not caught up", reason, hint)
-        live.report(new, f"{backlog} to apply")
+        live.report(new, progress)
         time.sleep(POLL_SECONDS)

@@ -7,7 +7,7 @@ from cluster_cli.topology.databases import GALERA_GROUP_PORT
 NO_DELAY = ("its nodes apply changes immediately", "to restore an earlier state: cluster restore")
 
 GALERA = Mode(
-    switchover=Switchover(switchover.find_candidates, switchover.describe_backlog, switchover.move_writes),
+    switchover=Switchover(switchover.find_candidates, switchover.find_backlog, switchover.move_writes),
     writes=Writes(
         check_block=writes.write_state,
         block=writes.block,

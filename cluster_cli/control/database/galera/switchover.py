@@ -29,10 +29,10 @@ def find_candidates(live: LiveDatabase, _to: str | None) -> Candidates:
     return Candidates(describe_nodes(nodes), current, backlog, "be synced and not read-only")
 
 
-def describe_backlog(live: LiveDatabase, _old: str | None, new: str) -> str:
-    """Describe how many write sets a node has yet to apply. Return "" if there are at most MAX_QUEUED."""
+def find_backlog(live: LiveDatabase, _old: str | None, new: str) -> int | None:
+    """Return how many write sets a node has yet to apply, or None if there are at most MAX_QUEUED."""
     queued = member_states(live)[new]["waiting"]
-    return f"{queued} write sets" if queued > MAX_QUEUED else ""
+    return queued if queued > MAX_QUEUED else None
 
 
 def move_writes(live: LiveDatabase, old: str | None, new: str) -> None:

@@ -6,7 +6,7 @@ from cluster_cli.control.database.mode import Mode, Readmission, Recovery, Rejoi
 NO_DELAY = ("its nodes apply changes immediately", "to restore an earlier state: cluster restore")
 
 GROUP_REPLICATION = Mode(
-    switchover=Switchover(switchover.find_candidates, switchover.describe_backlog, switchover.move_writes),
+    switchover=Switchover(switchover.find_candidates, switchover.find_backlog, switchover.move_writes),
     writes=Writes(writes.check_block, writes.block, writes.check_allow, writes.allow),
     readmission=Readmission(
         preconditions=readmit.preconditions,

@@ -23,10 +23,10 @@ def find_candidates(live: LiveDatabase, _to: str | None) -> Candidates:
     return Candidates(lines, current, backlog, "be an online member of the group")
 
 
-def describe_backlog(live: LiveDatabase, _old: str | None, new: str) -> str:
-    """Return a text with the number of transactions that `new` has yet to apply, or "" if it has caught up."""
+def find_backlog(live: LiveDatabase, _old: str | None, new: str) -> int | None:
+    """Return the number of transactions that `new` has yet to apply, or None if it has caught up."""
     row = member_states(live)[new]
-    return f"{row['waiting']} transactions" if row["waiting"] > 0 and row["lag_seconds"] > 1 else ""
+    return row["waiting"] if row["waiting"] > 0 and row["lag_seconds"] > 1 else None
 
 
 def move_writes(live: LiveDatabase, old: str | None, new: str) -> None:

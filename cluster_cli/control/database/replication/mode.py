@@ -4,7 +4,7 @@ from cluster_cli.control.database.mode import HoldAndRelease, Mode, Readmission,
 from cluster_cli.control.database.replication import delay, failover, readmit, rejoin, switchover, writes
 
 REPLICATION = Mode(
-    switchover=Switchover(switchover.find_candidates, switchover.describe_backlog, switchover.move_writes),
+    switchover=Switchover(switchover.find_candidates, switchover.find_backlog, switchover.move_writes),
     writes=Writes(writes.check_block, writes.block, writes.check_allow, writes.allow),
     readmission=Readmission(
         preconditions=readmit.preconditions,

@@ -71,11 +71,11 @@ def gtid_position(state: NodeState | None) -> str:
     return state.position if state else ""
 
 
-def describe_backlog(live: LiveDatabase, old: str | None, new: str) -> str:
-    """Return a text with the number of transactions that `new` has yet to apply, or "" if it has caught up."""
+def find_backlog(live: LiveDatabase, old: str | None, new: str) -> int | None:
+    """Return the number of transactions that `new` has yet to apply, or None if it has caught up."""
     states = node_states(live)
     backlog = missing_transactions(states, old or "", new)
-    return f"{backlog} transactions" if backlog > MAX_BACKLOG or lag_seconds(states[new]) > 1 else ""
+    return backlog if backlog > MAX_BACKLOG or lag_seconds(states[new]) > 1 else None
 
 
 def move_writes(live: LiveDatabase, old: str | None, new: str) -> None:

@@ -127,6 +127,32 @@ def test_a_switchover_selects_the_most_advanced_replica() -> None:
     assert switchover.make_plan(live(primary(9), replica(7), replica(8)), "db2").node == "db2"
 
 
+def lagging_database(monkeypatch, backlogs):
+    """Return a database whose replica db2 has the next of these backlogs every six seconds."""
+    database, clock = live(primary(9000), replica(9000 - backlogs[0]), replica()), SimpleNamespace(now=0)
+
+    def sleep(_):
+        clock.now += 6
+        database.answers["db2"] = replica(9000 - backlogs[clock.now // 6])
+
+    monkeypatch.setattr(switchover, "time", SimpleNamespace(monotonic=lambda: clock.now, sleep=sleep))
+    return database
+
+
+def test_a_switchover_waits_as_long_as_the_backlog_shrinks(monkeypatch):
+    database = lagging_database(monkeypatch, [8000, 7900, 7950, 7000, 3000, 3100, 900, 20])
+    switchover.wait_until_caught_up(database, "db1", "db2")
+    assert database.answers["db2"]["position"] == "7-1-8980"
+
+
+@pytest.mark.parametrize("backlogs", [(800, 800, 800), (600, 700, 800), (5000, 700, 900, 800)])
+def test_a_switchover_changes_nothing_if_the_backlog_stays(monkeypatch, backlogs):
+    database = lagging_database(monkeypatch, backlogs)
+    text = refusal(switchover.carry_out, database, switchover.make_plan(database, "db2"))
+    assert "still has 800 transactions to apply" in text
+    assert database.did == []
+
+
 def test_a_switchover_to_an_unsuitable_node_is_refused() -> None:
     broken = replica(io="No", error="broken")
     assert "db2 cannot accept writes" in refusal(switchover.make_plan, live(primary(), broken, replica()), "db2")
