@@ -53,6 +53,7 @@ from .support.database_faults import (
     writer_disconnected,
     writer_fault,
 )
+from .support.full_server import all_connections_taken
 from .support.interrupted import POINTS, REPAIRS, failover_killed, switchover_killed
 from .support.lean import with_slow_vrrp, without_hardening
 from .support.variants import chosen
@@ -621,6 +622,27 @@ def test_dynamic_settings_are_applied_without_a_restart(lab: Stack, tmp_path: Pa
         values = {database.asked(node, "SELECT @@max_connections").strip() for node in database.nodes}
         assert values == {"77"}, database.mode.name
     assert [database.invocation_ids() for database in databases] == before
+
+
+def test_up_raises_the_limit_of_a_server_that_has_no_free_connection(database: Database) -> None:
+    """Clients keep knocking, so that the server mostly refuses root, too. No server restarts."""
+
+    def set_limit(limit):
+        set_settings(database.stack, [database.mode.database], max_connections=limit)
+        done = cluster("up", database.stack.folder, "--only", "database", "--no-verify", timeout=600)
+        assert done.code == 0, done
+
+    database.settle()
+    before, writer = database.invocation_ids(), database.writer()
+    set_limit(20)
+    try:
+        with all_connections_taken(database):
+            wait_for(f"{writer} to refuse root", lambda: not database.asked(writer, "SELECT 1"), 60)
+            set_limit(77)
+    finally:
+        set_settings(database.stack, [database.mode.database], max_connections=77)
+    assert {database.asked(node, "SELECT @@max_connections").strip() for node in database.nodes} == {"77"}
+    assert database.invocation_ids() == before
 
 
 @only_in_drills

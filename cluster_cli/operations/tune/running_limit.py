@@ -1,4 +1,4 @@
-"""Change the connection limit of running database servers. A run cannot, while a server has no free connection."""
+"""Change the connection limit of running database servers, even if they have no free connection."""
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.nodes.collect import collect_all

@@ -52,7 +52,7 @@ def test_a_server_left_stopped_is_started_before_the_next_trial(
         return int("is-active" in command and not running), "", ""
 
     params = {"unit": "mariadb", "client": ["mariadb"], "config": str(tmp_path / "settings.cnf"), "content": "new"}
-    params |= {"in_use": "true", "healthy": "true", "validate": "true %s"}
+    params |= {"in_use": "true", "healthy": "true", "validate": "true %s", "settings": {}, "my_cnf": ""}
     trial = settings_trial.Trial(SimpleNamespace(params=params, check_mode=False, run_command=run_command))
     monkeypatch.setattr(trial.rollback, "restore", lambda: running.append("mariadb"))
     assert trial.state() == {"able": True, "usage": 1}

@@ -1,6 +1,7 @@
 """A connection to the MySQL server of this node as root."""
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils.sql_client import run_client
 
 
 class Server:
@@ -17,14 +18,14 @@ class Server:
         Return None if the server is down or returns an error, or if MySQL is not installed.
         """
         try:
-            rc, out, err = self.module.run_command(self.CLIENT, data=sql, handle_exceptions=False)
+            rc, out, err = run_client(self.module, self.CLIENT, sql, handle_exceptions=False)
         except (FileNotFoundError, BrokenPipeError):  # with no server, the client can exit before reading stdin
             return None
         return [line.split("\t") for line in out.splitlines()] if rc == 0 else None
 
     def query(self, sql: str) -> list[list[str]]:
         """Run SQL and return the rows as lists of strings. Fail the task if the server returns an error."""
-        rc, out, err = self.module.run_command(self.CLIENT, data=sql)
+        rc, out, err = run_client(self.module, self.CLIENT, sql)
         if rc != 0:
             self.module.fail_json(msg=f"MySQL returned an error: {err.strip()}")
         return [line.split("\t") for line in out.splitlines()]

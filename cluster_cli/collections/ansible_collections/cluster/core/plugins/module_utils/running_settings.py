@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cluster.core.plugins.module_utils.sql_client import run_client
 from ansible_collections.cluster.core.plugins.module_utils.systemctl import START_PROPERTY, start_time, unit_state
 
 RECORDS = "/run/cluster/settings"
@@ -100,12 +101,26 @@ class Server:
 
     def query(self, sql: str) -> tuple[bool, str]:
         """Run SQL. Return whether the server accepted it, and its output."""
-        rc, out, err = self.module.run_command([*self.params["client"], "-BN"], data=sql)
+        rc, out, err = run_client(self.module, [*self.params["client"], "-BN"], sql)
         return rc == 0, out.strip()
 
     def set_variable(self, name: str, value: object) -> bool:
         """Change a variable of the running server. Return whether the server accepted the change."""
         return name != EXTRA_LINES and self.query(set_statement(name, value))[0]
+
+    def make_room(self) -> None:
+        """If the server is full and the wanted `max_connections` is higher, apply that setting at once.
+
+        The other tasks of a run need connections before the settings have their turn.
+        """
+        wanted = self.wanted_settings().get("max_connections", "")
+        if not wanted.isdigit():
+            return
+        succeeded, output = self.query("SELECT @@max_connections; SHOW GLOBAL STATUS LIKE 'Threads_connected'")
+        if succeeded:
+            limit, _, connected = output.split()
+            if int(limit) <= int(connected) and int(limit) < int(wanted):
+                self.set_variable("max_connections", wanted)
 
     def has_value(self, name: str, value: object) -> bool:
         """Return whether the running server already has this value, for example because it started with it."""

@@ -28,6 +28,7 @@ description:
     fails with the errors of the server. The other nodes are not changed.
   - Tries nothing if no restart is needed, if the database is not running yet, or if only one node is healthy and
     clients are using it. In these cases, errors appear only later, when the settings are applied.
+  - A server that has no free connection gets a higher C(max_connections) at once, so that the run can reach it.
 options:
   name: {description: Name of the database., type: str, required: true}
   members: {description: 'The data nodes, in a fixed order.', type: list, elements: str, required: true}
@@ -91,6 +92,8 @@ class Trial:
         if not self.module.check_mode:
             self.rollback.restore()  # undo an interrupted earlier trial, if any, and restart the server
         running = self.run_shell(f"systemctl is-active --quiet {self.params['unit']}")[0]
+        if running and not self.module.check_mode:
+            self.server.make_room()
         if not running or text_files.read(self.params["config"]) == self.params["content"]:
             return {"able": False, "usage": 0}
         self.check_name_case()
