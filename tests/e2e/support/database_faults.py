@@ -240,7 +240,7 @@ def old_data(database: Database) -> Fault:
         node, unit = database.others(database.writer())[0], database.mode.unit
         save_copy = f"systemctl stop {unit}; cp -a /var/lib/mysql /var/lib/mysql.old; systemctl start {unit}"
         database.stack.on(node, save_copy, 120)
-        wait_for(f"{node} to serve reads again", lambda: database.is_ready(node), RESTART_SECONDS, every=0.5)
+        wait_for(f"{node} to serve reads again", lambda: database.is_ready(node), CATCH_UP_SECONDS, every=0.5)
         ledger.wait_for(2000, RESUME_SECONDS)
         restore_copy = "find /var/lib/mysql -mindepth 1 -delete; cp -a /var/lib/mysql.old/. /var/lib/mysql/"
         cleanup = "rm -rf /var/lib/mysql.old"
