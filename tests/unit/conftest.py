@@ -24,6 +24,16 @@ settings.register_profile("patient", deadline=None)
 settings.load_profile("patient")
 
 
+@pytest.fixture(scope="session", autouse=True)
+def own_places(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    """Hide the user's clusters. A known cluster with a name that a test uses would change its result."""
+    with pytest.MonkeyPatch.context() as patch:
+        for name in ("XDG_STATE_HOME", "XDG_CONFIG_HOME"):
+            patch.setenv(name, str(tmp_path_factory.mktemp(name.lower())))
+        patch.delenv("CLUSTER_TOPOLOGY", raising=False)
+        yield
+
+
 @pytest.fixture
 def caller() -> Iterator[FakeCaller]:
     """Receive the events and questions of the operations that the test calls."""
