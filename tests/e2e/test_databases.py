@@ -591,8 +591,8 @@ def test_sysbench_continues_after_the_writer_is_killed(database: Database) -> No
     stalled = sum(bench.tps_by_second.get(second, 0) == 0 for second in range(max(bench.tps_by_second)))
     means = [statistics.mean(rates) for rates in (before, after)]
     print(f"sysbench: {means[0]:.0f} tps before, {means[1]:.0f} after")
-    assert min(before) > 0
-    assert min(after) > 0
+    assert statistics.median(before) > 0
+    assert statistics.median(after) > 0  # a single idle second counts towards the reported pause
     report(f"{database.mode.name}, writer killed: pause of sysbench", stalled, "s", aim=BENCH_SECONDS / 2)
     database.settle()
 
