@@ -21,6 +21,8 @@ class FullServer:
     def run_command(self, _argv, data, **_):
         if self.refusals:
             self.refusals -= 1
+            if self.refusals % 7 == 0:
+                raise BrokenPipeError  # the client was refused before the SQL could be sent
             return REFUSED
         self.executed.append(data)
         return 0, self.output, ""
@@ -37,6 +39,11 @@ def no_waiting(monkeypatch):
 
 def test_a_refused_login_is_repeated():
     assert mysql_server.Server(FullServer(40, "1\tONLINE\n")).try_query("SELECT 1") == [["1", "ONLINE"]]
+
+
+def test_a_long_text_that_may_have_run_in_part_is_not_repeated():
+    with pytest.raises(BrokenPipeError):
+        mysql_server.Server(FullServer(1)).query("DO 1;" * 20_000)
 
 
 def test_a_server_that_stays_full_does_not_count_as_stopped():

@@ -18,8 +18,8 @@ class Server:
         Return None if the server is down or returns an error, or if MySQL is not installed.
         """
         try:
-            rc, out, err = run_client(self.module, self.CLIENT, sql, handle_exceptions=False)
-        except (FileNotFoundError, BrokenPipeError):  # with no server, the client can exit before reading stdin
+            rc, out, err = run_client(self.module, self.CLIENT, sql)
+        except FileNotFoundError:
             return None
         return [line.split("\t") for line in out.splitlines()] if rc == 0 else None
 
