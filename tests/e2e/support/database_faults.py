@@ -234,13 +234,17 @@ def disk_full(database: Database, node: str) -> Fault:
 
 
 def old_data(database: Database) -> Fault:
-    """Replace the data of a node other than the writer with an older copy, and restart that node."""
+    """Copy the data of a node other than the writer. Return a fault that restarts the node with that copy.
+
+    The copy is made before clients write. Under large transactions, a restarted node takes minutes to catch up,
+    and the backlog of the second restart would include all of that time.
+    """
+    database.ensure_healthy()
+    node, unit = database.others(database.writer())[0], database.mode.unit
+    save_copy = f"systemctl stop {unit}; cp -a /var/lib/mysql /var/lib/mysql.old; systemctl start {unit}"
+    database.stack.on(node, save_copy, 120)
 
     def fault(ledger: Ledger) -> None:
-        node, unit = database.others(database.writer())[0], database.mode.unit
-        save_copy = f"systemctl stop {unit}; cp -a /var/lib/mysql /var/lib/mysql.old; systemctl start {unit}"
-        database.stack.on(node, save_copy, 120)
-        wait_for(f"{node} to serve reads again", lambda: database.is_ready(node), CATCH_UP_SECONDS, every=0.5)
         ledger.wait_for(2000, RESUME_SECONDS)
         restore_copy = "find /var/lib/mysql -mindepth 1 -delete; cp -a /var/lib/mysql.old/. /var/lib/mysql/"
         cleanup = "rm -rf /var/lib/mysql.old"
