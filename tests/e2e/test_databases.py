@@ -632,12 +632,15 @@ def test_up_raises_the_limit_of_a_server_that_has_no_free_connection(database: D
         done = cluster("up", database.stack.folder, "--only", "database", "--no-verify", timeout=600)
         assert done.code == 0, done
 
+    def full_nodes():
+        return database.stack.status()["databases"][database.mode.database]["no_connection"]
+
     database.settle()
     before, writer = database.invocation_ids(), database.writer()
     set_limit(20)
     try:
         with all_connections_taken(database):
-            wait_for(f"{writer} to refuse root", lambda: not database.asked(writer, "SELECT 1"), 60)
+            wait_for(f"the status to report that {writer} refuses root", lambda: writer in full_nodes(), 90)
             set_limit(77)
     finally:
         set_settings(database.stack, [database.mode.database], max_connections=77)

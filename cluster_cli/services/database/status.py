@@ -25,6 +25,7 @@ FENCE_FILES = {"mariadb": "/etc/mysql/mariadb.conf.d/99-fenced.cnf", "mysql": "/
 
 # Role doorbell (the health check service) writes this file when it stops a server because the disk is full.
 DISK_FULL_FILE = "/run/cluster-room/ended"
+REFUSAL = "Too many connections"
 
 
 class Mode(Protocol):
@@ -83,6 +84,7 @@ def describe_database(
     database = topology.databases[name]
     mode = MODES[database.mode]
     nodes = {node: mode.member(outcomes.get(node)) for node in database.nodes}
+    full = [node for node, server in nodes.items() if refused_login(server, outcomes.get(node, NOT_RUN))]
     row: DatabaseRow = {
         "engine": database.engine,
         "mode": database.mode,
@@ -91,12 +93,14 @@ def describe_database(
         "fenced": any(outcome.stdout.endswith("fenced\n") for outcome in outcomes.values()),
         "restore": describe_restore(outcomes),
         "no_room": [node for node, outcome in outcomes.items() if "no_room" in outcome.stdout.splitlines()],
+        "no_connection": full,
         "nodes": nodes,
         "standby": {
             node: standby.member(standby.parse_reports((standby_outcomes or {}).get(node)).get(name))
             for node in database.standby
         },
         "unknown": unknown_nodes(outcomes, database.nodes)
+        + full
         + unknown_nodes(standby_outcomes or {}, database.standby),
         "seen_up": seen_up,
         "spares": list(database.spares),
@@ -110,6 +114,11 @@ def describe_database(
     elif silent_nodes(row) and mode.counts_unknown_nodes(row) and row["guarantee"] != galera.SPLIT_GUARANTEE:
         row["guarantee"] = f"without counting {', '.join(silent_nodes(row))} (not asked): {row['guarantee']}"
     return row
+
+
+def refused_login(server: ServerRow, outcome: Outcome) -> bool:
+    """Return whether a server could not be asked, because it had no free connection. It may well serve clients."""
+    return outcome.rc == 0 and not server["state"] and REFUSAL in outcome.stderr + server.get("why", "")
 
 
 def silent_nodes(row: DatabaseRow) -> list[str]:
@@ -141,7 +150,7 @@ def undetermined_problem(name: str, row: DatabaseRow) -> StatusProblem:
     evidence = balancer_evidence(row["seen_up"])
     if mode.counts_unknown_nodes(row):
         evidence = evidence or "other nodes are still connected"
-    may_be_down = not evidence and len(silent) < len(row["nodes"])
+    may_be_down = not evidence and not row["no_connection"] and len(silent) < len(row["nodes"])
     return unknown_problem(
         f"database {name}: unknown whether it accepts writes",
         silent,
@@ -221,6 +230,11 @@ def node_problems(
             "the server will start when there is free space"
         )
         yield StatusProblem(text, f"cluster exec -n {node} 'df -h'")
+    for node in row["no_connection"]:
+        text = f"{node}: its server for database {name} has no free connection, so its state is unknown"
+        yield StatusProblem(
+            text, "stop some clients, or raise `max_connections` in `settings` and run: cluster up"
+        )
     mode = MODES[row["mode"]]
     caution = undetermined_problem(name, row).command if is_undetermined(row) else ""
     reported = [

@@ -100,6 +100,7 @@ class DatabaseRow(ModeRow):
     fenced: bool
     restore: dict[str, str] | None
     no_room: list[str]
+    no_connection: list[str]
     nodes: dict[str, ServerRow]
     standby: dict[str, StandbyRow]
     unknown: list[str]

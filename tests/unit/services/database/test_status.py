@@ -71,6 +71,25 @@ def test_a_server_stopped_for_a_full_disk_is_reported(topology: Topology) -> Non
     assert reported.text.startswith("db3: its disk is full")
 
 
+FULL = Outcome(0, "", "ERROR 1040 (HY000): Too many connections\n")
+
+
+def test_a_server_without_a_free_connection_is_not_called_down(topology: Topology) -> None:
+    status = describe_database(topology, "main", {"db1": SYNCED, "db2": SYNCED, "db3": FULL}, "db1")
+    (reported,) = problems(topology, {"main": status}, REACHABLE)
+    assert "db3: its server for database main has no free connection" in reported.text
+    assert "max_connections" in reported.command
+    assert describe_database_node(status, "db3") == "db3 unknown"
+
+
+@pytest.mark.parametrize("others", [(FULL, FULL), (FULL, DOWN)])
+def test_no_recovery_is_advised_for_full_servers(topology: Topology, others) -> None:
+    status = describe_database(topology, "main", {"db1": FULL, "db2": others[0], "db3": others[1]})
+    reported = list(problems(topology, {"main": status}, REACHABLE))
+    assert "unknown whether it accepts writes" in reported[0].text
+    assert not any("recover" in problem.command for problem in reported)
+
+
 def test_without_a_majority_no_node_accepts_writes(topology: Topology) -> None:
     status = describe_database(topology, "main", {"db1": NON_PRIMARY, "db2": NON_PRIMARY}, "db1")
     assert not status["writable"]
