@@ -295,7 +295,7 @@ class Database:
 
     @contextmanager
     def batch(self) -> Iterator[None]:
-        """Write large transactions until the end of the block."""
+        """Write large transactions during the first minutes of the block."""
         with closing(self.connect()) as connection, connection.cursor() as cursor:
             cursor.execute("DROP TABLE IF EXISTS batch")  # may exist from an earlier fault
             cursor.execute("CREATE TABLE batch (id BIGINT AUTO_INCREMENT PRIMARY KEY, text CHAR(200))")

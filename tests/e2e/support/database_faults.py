@@ -18,7 +18,7 @@ from .faults import injected_fault
 
 FAULT_SECONDS = 20  # how long a fault lasts
 RESTART_SECONDS = 60
-CATCH_UP_SECONDS = 180  # time limit for a returning node to catch up, even while large transactions are written
+CATCH_UP_SECONDS = 180  # time limit for a returning node to catch up
 RESUME_SECONDS = 60  # time limit for writes to resume
 AT_ONCE, RANDOM_ORDER = "at once", "in an order drawn from the seed"
 WRITER_ORDERS = ("the writer first", "the writer last")
