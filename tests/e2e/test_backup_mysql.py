@@ -6,6 +6,7 @@
 import re
 import time
 from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -48,8 +49,8 @@ backup:
 MILLION = 1_000_000
 FILES_DIR = "/var/lib/mysql-files"
 COPY_DIR = f"{FILES_DIR}/cluster-backup"
-# A backup first makes a temporary copy of the data on its source node. This script runs on that node. It waits
-# until the copying has begun, and then runs a command.
+# A backup first makes a temporary copy of the data on its source node. This script waits until the copying has
+# begun, and then runs a command.
 AFTER_COPY_STARTS = f"until [ -e {COPY_DIR}/ibdata1 ]; do sleep 0.01; done; {{0}}"
 START_FULL_BACKUP = "systemctl start --no-block cluster-backup@full:main"
 LIST_LEFTOVERS = "ls -d /var/lib/mysql?* /var/lib/mysql/.cluster-aside/* 2>/dev/null | grep -v mysql-files || true"
@@ -178,20 +179,37 @@ def test_a_killed_backup_is_never_listed(backups: Backups, kill: str) -> None:
     backups.cli("backup", "verify", "main")
 
 
+@contextmanager
+def killed_on_the_source(backups: Backups, unit: str) -> Iterator[None]:
+    """Kill `unit` on the node that begins a copy during the block.
+
+    All nodes wait for that, because the choice of the source depends on their connections at that moment.
+    """
+    wait_for("the earlier temporary copies to be removed", lambda: has_no_copies(backups), TIMEOUT, every=0.5)
+    script = AFTER_COPY_STARTS.format(f"systemctl kill -s KILL {unit}")
+    try:
+        for node in NODES:
+            backups.stack.on(node, f"systemd-run --collect --unit=kill-source sh -c '{script}'")
+        yield
+    finally:
+        for node in NODES:
+            backups.stack.on(node, "systemctl stop kill-source || true")  # it has ended on the source
+
+
 @pytest.mark.parametrize("what", ["cluster-backup-source", "mysql"])
 def test_a_killed_source_leaves_no_files(shop: MysqlShop, backups: Backups, what: str) -> None:
     """The backup service or MySQL is killed during a backup. No temporary files remain; the next backup works."""
     with backups.timers_stopped():
-        node = str(backups.run("--full")["node"])
+        backups.run("--full")
         before = backups.ids("full")
-        backups.stack.on("bak1", START_FULL_BACKUP)
-        backups.stack.on(node, AFTER_COPY_STARTS.format(f"systemctl kill -s KILL {what}"), 120)
-        wait_for(
-            "the status to report the interrupted backup",
-            lambda: backups.state()["copies"].get("bad"),
-            TIMEOUT,
-            every=0.5,
-        )
+        with killed_on_the_source(backups, what):
+            backups.stack.on("bak1", START_FULL_BACKUP)
+            wait_for(
+                "the status to report the interrupted backup",
+                lambda: backups.state()["copies"].get("bad"),
+                TIMEOUT,
+                every=0.5,
+            )
         print(backups.state()["copies"]["bad"]["why"])
         assert backups.ids("full") == before
         wait_for("a node to be able to provide a backup", lambda: has_backup_source(backups), TIMEOUT, every=0.5)
