@@ -141,7 +141,7 @@ Spark:
 Hadoop:
   page: hadoop
   uses: Labs, with the servers from Maven Central, without Apache's scripts and native libraries.
-  lacks: [Apache's archive, existing machines]
+  lacks: [Apache's archive, existing machines, "`cluster upgrade`"]
   awaits: {drill/hadoop: "changes of settings, and backups", conformance/hadoop: "most drills, and changes of nodes other than DataNodes"}
 Tuning:
   page: tune
