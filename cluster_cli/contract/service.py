@@ -29,9 +29,9 @@ from cluster_cli.contract.picture import (
     Link,
 )
 from cluster_cli.contract.precheck import Precheck
-from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.contract.software import Software
 from cluster_cli.contract.status import Status
+from cluster_cli.contract.stores import DataStore, Unsaved
 from cluster_cli.topology.addresses import traffic_addresses
 from cluster_cli.topology.applications import Application
 from cluster_cli.topology.cache import cached_per_topology
@@ -114,7 +114,7 @@ class Service:
         restartable_units: Returns the systemd units on a node that operators may restart.
         log_files: Returns the log files that the service writes on a node, as (service, path) pairs. Logs in the
             systemd journal are not listed.
-        snapshots: Returns the snapshots of the service's data that are backed up.
+        stores: Returns the service's stores of data, whether they are backed up or not.
         drills: Returns the targets into which `cluster drill` can inject faults.
         status: The service's parts of the output of `cluster status`.
         picture: Returns the service's groups of nodes for the picture and the status page, and their links.
@@ -124,6 +124,8 @@ class Service:
         accounts: Returns the system accounts of the servers that a topology asks for.
         data_folders: The directories that `cluster down` keeps and names, as {shell pattern: "the ..."}. Every
             node is searched for all of them, so also list those that earlier releases used.
+        backed_up: The keys of `data_folders` whose data is in the backups, through `stores` or in another way.
+        not_backed_up: Why each other key of `data_folders` is not, as the end of "It is not backed up, because".
         data_advice: How to move the data of a server that was in use before `cluster` came. A key is the
             beginning of the name of a unit, program or package. The longest key that matches applies.
         confined: The service's daemons that SELinux confines.
@@ -163,7 +165,7 @@ class Service:
     dashboards: str = ""
     restartable_units: Callable[[Topology, str], Iterable[RestartableUnit]] = no_items
     log_files: Callable[[Topology, str], Iterable[tuple[str, str]]] = no_items
-    snapshots: Callable[[Topology], Iterable[Snapshots]] = no_items
+    stores: Callable[[Topology], Iterable[DataStore | Unsaved]] = no_items
     drills: Callable[[Topology], Iterable[DrillTarget]] = no_items
     status: tuple[Status[Any], ...] = ()
     picture: Callable[[Topology], Iterable[Group | Link]] = no_items
@@ -171,6 +173,8 @@ class Service:
     needs: tuple[str, ...] = ()
     accounts: Callable[[Topology], Iterable[SystemAccount]] = no_items
     data_folders: Mapping[str, str] = field(default_factory=dict)
+    backed_up: tuple[str, ...] = ()
+    not_backed_up: Mapping[str, str] = field(default_factory=dict)
     data_advice: Mapping[str, str] = field(default_factory=dict)
     confined: tuple[Confinement, ...] = ()
     masked_units: tuple[str, ...] = ()

@@ -1,18 +1,13 @@
 """Snapshots of a service's data. They are backed up and restored like the entries of `backup.files`."""
 
-from collections.abc import Iterable
-
-from cluster_cli.topology.backup import FileSet
+from cluster_cli.contract.stores import DataStore
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.problems import FieldPath
 
 
-class Snapshots(FileSet):
+class Snapshots(DataStore):
     """How to back up a service. Any of its nodes can write a snapshot; a restore replaces the data on all nodes.
 
     Attributes:
-        name: The name of the backup, as in `cluster restore NAME`. It must differ from the names of all databases.
-        place: The path of the service's entry in the topology, for example ("caches", "sessions").
         paths: The files and directories that hold the data.
         units: The systemd units to stop during a restore, in this order.
         packages: The neutral names of the packages that a backup node needs for the restore test.
@@ -24,10 +19,6 @@ class Snapshots(FileSet):
         after_start: The same after they have started. It returns when the service works.
         version_query: A shell command that prints the version of a node's software. If the nodes print different
             versions, the step `put` gets the environment variable CLUSTER_MIXED_VERSIONS.
-        restore_warning: What a restore means for the service, for the question before it.
-        restore_note: What the user must do after a restore.
-        finished_by: For the rebuild of a lost cluster: the stage that only prepares the nodes while the variable
-            `cluster_restore_follows` is set, and runs again after the restore.
         program: A module of `cluster_node` that implements the steps below.
 
     The program implements these steps:
@@ -43,8 +34,6 @@ class Snapshots(FileSet):
     all files, but has no other privilege. `prove` runs as an unprivileged account.
     """
 
-    name: str
-    place: FieldPath
     program: str
     units: tuple[str, ...]
     packages: tuple[str, ...] = ()
@@ -54,23 +43,6 @@ class Snapshots(FileSet):
     after_stop: str = ""
     after_start: str = ""
     version_query: str = ""
-    restore_warning: str = ""
-    restore_note: str = ""
-    finished_by: str = ""
-
-
-def with_snapshots(topology: Topology, declared: Iterable[Snapshots]) -> Topology:
-    """Return a copy of the topology in which these snapshots are added to `backup.files`."""
-    assert topology.backup
-    snapshots = {snapshot.name: without_unknown_nodes(topology, snapshot) for snapshot in declared}
-    files = {**topology.backup.files, **{name: snapshot for name, snapshot in snapshots.items() if snapshot.nodes}}
-    return topology.model_copy(update={"backup": topology.backup.model_copy(update={"files": files})})
-
-
-def without_unknown_nodes(topology: Topology, snapshots: Snapshots) -> Snapshots:
-    """Return a copy of `snapshots` without the nodes that are not in the topology. Validation reports those."""
-    nodes = tuple(node for node in dict.fromkeys(snapshots.nodes) if node in topology.nodes)
-    return snapshots.model_copy(update={"nodes": nodes})
 
 
 def snapshots_by_name(topology: Topology) -> dict[str, Snapshots]:

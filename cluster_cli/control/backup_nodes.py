@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.contract.backed_up import file_sets
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.services.backup.variables import file_sets
 from cluster_cli.topology.backup import OWN_FILES
 from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of
 from cluster_cli.topology.problems import did_you_mean

@@ -2,9 +2,10 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.contract.backed_up import covering_set, with_stores
 from cluster_cli.contract.frontends import ServiceFrontend, frontend_problems, with_service_frontends
 from cluster_cli.contract.service import Rule
-from cluster_cli.contract.snapshots import Snapshots, with_snapshots
+from cluster_cli.contract.stores import DataStore, Unsaved
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.playbooks import check_playbook_stages
 from cluster_cli.render.runners import check_runners
@@ -24,9 +25,9 @@ def complete_topology(topology: Topology) -> Topology:
     """Return the topology with inherited fields and the services' additions filled in.
 
     If a service has two sites, the second site inherits fields from the first site. Services add frontends to the
-    load balancers, and add snapshots to the backups.
+    load balancers, and add stores to the backups.
     """
-    return with_all_snapshots(with_all_frontends(with_inherited_fields(topology)))
+    return with_all_stores(with_all_frontends(with_inherited_fields(topology)))
 
 
 @cached_per_topology
@@ -46,34 +47,33 @@ def copy_with_frontends(topology: Topology) -> Topology:
     return with_service_frontends(topology, declared_frontends(topology))
 
 
-def declared_snapshots(topology: Topology) -> tuple[Snapshots, ...]:
-    """Return the snapshots of all services."""
-    return (
-        tuple(snapshots for service in SERVICES for snapshots in service.snapshots(topology))
-        if topology.backup
-        else ()
-    )
+@cached_per_topology
+def declared_stores(topology: Topology) -> tuple[DataStore | Unsaved, ...]:
+    """Return the stores of all services."""
+    return tuple(store for service in SERVICES for store in service.stores(topology))
 
 
-def with_all_snapshots(topology: Topology) -> Topology:
-    """Return the topology with all services' snapshots in its backups.
-
-    If there are no snapshots, return the same object.
-    """
-    return copy_with_snapshots(topology) if declared_snapshots(topology) else topology
+def with_all_stores(topology: Topology) -> Topology:
+    """Return the topology with all services' stores in its backups. If there are none, return the same object."""
+    return copy_with_stores(topology) if topology.backup and declared_stores(topology) else topology
 
 
 @cached_per_topology
-def copy_with_snapshots(topology: Topology) -> Topology:
-    """Return a copy of the topology with the snapshots of all services."""
-    return with_snapshots(topology, declared_snapshots(topology))
+def copy_with_stores(topology: Topology) -> Topology:
+    """Return a copy of the topology with the stores of all services."""
+    return with_stores(topology, declared_stores(topology))
 
 
-def check_file_set_names(topology: Topology) -> Iterator[Problem]:
-    """Report entries of `backup.files` that have the same name as a backed-up service."""
-    for snapshots in declared_snapshots(topology):
-        if topology.backup and snapshots.name in topology.backup.files:
-            path: FieldPath = ("backup", "files", snapshots.name)
+def check_requested_backups(topology: Topology) -> Iterator[Problem]:
+    """Report stores with `backup: true` that have no backup node, or whose name a file set has."""
+    for store in declared_stores(topology):
+        if not (isinstance(store, DataStore) and store.backup):
+            continue
+        if topology.backup is None:
+            message = f"there is no backup node for this {store.kind}"
+            yield Problem((*store.place, "backup"), message, "add a section `backup` with `nodes`")
+        elif store.name in topology.backup.files and not covering_set(topology, store):
+            path: FieldPath = ("backup", "files", store.name)
             yield Problem(path, "a backed-up service already has this name", "choose another name")
 
 
@@ -90,7 +90,7 @@ def rule_violations(topology: Topology) -> Iterator[Problem]:
 def declared_violations(topology: Topology) -> Iterator[Problem]:
     """Yield the problems that the rules of the services find."""
     yield from dict.fromkeys(frontend_problems(topology, declared_frontends(topology)))
-    yield from check_file_set_names(topology)
+    yield from dict.fromkeys(check_requested_backups(topology))
     yield from check_playbook_stages(topology)
     yield from check_runners(topology)
     full_topology = complete_topology(topology)

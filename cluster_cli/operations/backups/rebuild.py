@@ -17,6 +17,7 @@ from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.base.files import replace as write
+from cluster_cli.contract.backed_up import file_sets
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.secret_names import backup_repository
 from cluster_cli.control.backup_nodes import backup_nodes, list_backups
@@ -41,7 +42,6 @@ from cluster_cli.operations.backups.store import (
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
 from cluster_cli.security.secrets.store import Secrets
-from cluster_cli.services.backup.variables import file_sets
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of, databases_backed_up_by
 from cluster_node.mysql import positions

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.contract.backed_up import file_sets, user_file_sets
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.members import Members
-from cluster_cli.services.backup.variables import file_sets, user_file_sets
 from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of
 from cluster_cli.topology.model import Topology
 

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from itertools import takewhile
 from pathlib import PurePosixPath
 
+from cluster_cli.contract.backed_up import user_file_sets
 from cluster_cli.contract.snapshots import snapshots_by_name
-from cluster_cli.services.backup.variables import user_file_sets
 from cluster_cli.topology.backup import OWN_FILES
 from cluster_cli.topology.database_copies import backed_up_databases, databases_backed_up_by
 from cluster_cli.topology.model import Topology

@@ -6,12 +6,12 @@ from typing import Any, Literal, TypedDict
 
 from cluster_cli.base.durations import short_duration
 from cluster_cli.base.outcome import NOT_RUN, Outcome
+from cluster_cli.contract.backed_up import file_sets
 from cluster_cli.contract.document import node_reachability
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import snapshots_by_name
 from cluster_cli.contract.status import Status, StatusProblem
 from cluster_cli.contract.unknown import unknown_nodes
-from cluster_cli.services.backup.variables import file_sets
 from cluster_cli.topology.backup import OWN_FILES
 from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of
 from cluster_cli.topology.fields import SECOND

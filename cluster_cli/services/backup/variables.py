@@ -4,6 +4,7 @@ import hashlib
 from pathlib import Path
 from typing import Any
 
+from cluster_cli.contract.backed_up import file_sets, user_file_sets
 from cluster_cli.contract.certificate_files import BACKUP, CA_FILE, folder
 from cluster_cli.contract.connection import Access
 from cluster_cli.contract.secret_names import backup_repository
@@ -32,18 +33,6 @@ def source_database(topology: Topology, node: str) -> str | None:
     return next(
         (name for name in by_node.databases(topology).get(node, ()) if name in copied_databases(topology)), None
     )
-
-
-def file_sets(topology: Topology) -> dict[str, FileSet]:
-    """Return the file sets and the snapshots that are backed up, by name."""
-    return topology.backup.files if topology.backup else {}
-
-
-def user_file_sets(topology: Topology) -> dict[str, FileSet]:
-    """Return the file sets that the user defined in the section `backup`, by name. Snapshots are left out."""
-    return {
-        name: file_set for name, file_set in file_sets(topology).items() if not isinstance(file_set, Snapshots)
-    }
 
 
 def sends_files(topology: Topology, node: str) -> bool:

@@ -116,7 +116,7 @@ CACHES = Service(
     dashboards="cluster_cli.services.caches.dashboards",
     status=(STATUS,),
     precheck=PRECHECK,
-    snapshots=snapshots,
+    stores=snapshots,
     drills=drills,
     stop_if_removed=(
         SERVER_UNIT,

@@ -167,7 +167,7 @@ COORDINATION = Service(
     alerts=alerts,
     dashboards="cluster_cli.services.coordination.dashboards",
     drills=drills,
-    snapshots=snapshots,
+    stores=snapshots,
     status=(STATUS,),
     stop_if_removed=(
         *(service_unit(engine, "") for engine in ENGINES),

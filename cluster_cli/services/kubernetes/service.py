@@ -146,7 +146,7 @@ KUBERNETES = Service(
         ),
     ),
     alerts=alerts,
-    snapshots=snapshots,
+    stores=snapshots,
     drills=drills,
     status=(STATUS,),
     picture=picture,

@@ -1,0 +1,80 @@
+"""Decide which stores are backed up, and under which names."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import PurePosixPath
+
+from cluster_cli.contract.stores import DataStore, Directory, Unsaved
+from cluster_cli.topology.backup import OWN_FILES, FileSet
+from cluster_cli.topology.model import Topology
+
+Declared = Sequence[DataStore | Unsaved]
+
+
+def with_stores(topology: Topology, declared: Declared) -> Topology:
+    """Return a copy of the topology in which the stores that are backed up are added to `backup.files`."""
+    assert topology.backup
+    stores = [with_known_nodes(topology, store) for store in declared if isinstance(store, DataStore)]
+    wanted = [store for store in stores if store.nodes and store.backup is not False]
+    named = with_unique_names(topology, [store for store in wanted if not covering_set(topology, store)])
+    files = {**topology.backup.files, **{store.name: store for store in named}}
+    return topology.model_copy(update={"backup": topology.backup.model_copy(update={"files": files})})
+
+
+def with_known_nodes(topology: Topology, store: DataStore) -> DataStore:
+    """Return a copy of a store without the nodes that are not in the topology. Validation reports those."""
+    nodes = tuple(node for node in dict.fromkeys(store.nodes) if node in topology.nodes)
+    return store.model_copy(update={"nodes": nodes})
+
+
+def with_unique_names(topology: Topology, stores: Sequence[DataStore]) -> Iterator[DataStore]:
+    """Yield the stores, renamed where their names are taken. Those with `backup: true` choose first."""
+    assert topology.backup
+    taken, names = {OWN_FILES, *topology.databases, *topology.backup.files}, {}
+    for i, store in sorted(enumerate(stores), key=lambda item: not item[1].backup):
+        name = store.name
+        while name in taken:
+            name += f"-{store.kind.lower().replace(' ', '-')}"
+        taken.add(name)
+        names[i] = name
+    return (store.model_copy(update={"name": names[i]}) for i, store in enumerate(stores))
+
+
+def covering_set(topology: Topology, store: DataStore) -> str:
+    """Return the name of the user's file set that has all of a directory; empty if there is none."""
+    if not isinstance(store, Directory):
+        return ""
+    path, nodes = store.paths[0], {*store.nodes}
+    for name, files in user_file_sets(topology).items():
+        on_nodes = nodes & {*files.nodes} if store.shared else nodes <= {*files.nodes}
+        above = not store.mounted and any(map(PurePosixPath(path).is_relative_to, files.paths))
+        if on_nodes and (above or {path, f"{path}/*"} & {*files.paths}):
+            return name
+    return ""
+
+
+def unsaved_stores(topology: Topology, declared: Iterable[DataStore | Unsaved]) -> Iterator[Unsaved]:
+    """Yield the stores that have no backup."""
+    for store in declared:
+        if isinstance(store, Unsaved):
+            yield store
+        elif topology.backup is None:
+            yield Unsaved(store.name, store.kind, store.place, "the topology has no section `backup`")
+        elif store.backup is False and not covering_set(topology, store):
+            yield Unsaved(store.name, store.kind, store.place, "it has `backup: false`")
+        elif not store.nodes:
+            yield Unsaved(store.name, store.kind, store.place, "no node can read it")
+
+
+def file_sets(topology: Topology) -> dict[str, FileSet]:
+    """Return the user's file sets and the stores that are backed up, by name."""
+    return topology.backup.files if topology.backup else {}
+
+
+def user_file_sets(topology: Topology) -> dict[str, FileSet]:
+    """Return the file sets that the user defined in the section `backup`, by name."""
+    return {name: files for name, files in file_sets(topology).items() if not isinstance(files, DataStore)}
+
+
+def stores_by_name(topology: Topology) -> dict[str, DataStore]:
+    """Return the services' stores that are backed up."""
+    return {name: files for name, files in file_sets(topology).items() if isinstance(files, DataStore)}
