@@ -101,8 +101,11 @@ def plan(**options: Any) -> None:
 @from_option
 @consent_option("--remove-nodes", "delete the nodes that are no longer in its topology, with their data")
 @consent_option("--replace-services", "replace services that are in use")
+@consent_option("--accept-loss", "drop or hide data, or end running work, as its plan says")
 @output_option
-def up(remove_nodes: Sequence[str], replace_services: Sequence[str], **options: Any) -> None:
+def up(
+    remove_nodes: Sequence[str], replace_services: Sequence[str], accept_loss: Sequence[str], **options: Any
+) -> None:
     """Run `cluster up` on the canary, and then on the other clusters, several at a time.
 
     After each wave, the command waits. All clusters that it has reached must
@@ -117,7 +120,11 @@ def up(remove_nodes: Sequence[str], replace_services: Sequence[str], **options: 
     """
     from cluster_cli.operations.fleet.rollout import Rollout
 
-    consents = {"--remove-nodes": remove_nodes, "--replace-services": replace_services}
+    consents = {
+        "--remove-nodes": remove_nodes,
+        "--replace-services": replace_services,
+        "--accept-loss=all": accept_loss,
+    }
     run(lambda fleet: Rollout(fleet, ["up"], consents, is_way_back=bool(options["revision"])).run(), **options)
 
 

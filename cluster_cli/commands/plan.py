@@ -56,6 +56,9 @@ def command(
     many, and the end of a long diff. On a terminal, it omits all diffs if
     they do not fit on the screen. Use --diff to see everything.
 
+    If an edit would drop or hide data, or end running work, the plan says so
+    first.
+
     Existing machines might already run services that `cluster` did not set
     up. The plan lists the services that `up` would replace, stop, or block
     with the firewall. For each of these services, the plan says what you must
@@ -78,7 +81,7 @@ def command(
 
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.plan import show_plan
-    from cluster_cli.commands.show.replaced import show_replaced
+    from cluster_cli.commands.show.replaced import show_losses, show_replaced
     from cluster_cli.operations.plan import PlanRequest, make_plan
     from cluster_cli.render.workspace import Workspace, short_path
 
@@ -88,8 +91,9 @@ def command(
         rows = [asdict(change) for change in plan.changes]
         replaced = [service.document() for service in plan.replaced]
         document = {"schema_version": 1, "code": int(plan.code), "changes": rows, "replaced": replaced}
-        click.echo(json.dumps(document, indent=1))
+        click.echo(json.dumps(document | {"losses": [asdict(loss) for loss in plan.losses]}, indent=1))
     else:
+        show_losses(plan.losses)
         show_replaced(plan.replaced)
         complete = plan.code in (Exit.OK, Exit.CHANGES_PENDING)
         show_plan(plan.changes, short_path(workspace), diff=diff, detail=detail, complete=complete)

@@ -78,6 +78,15 @@ if TYPE_CHECKING:
     "a disk that is not empty, even with --yes. It never erases a disk that is in use. Can be repeated.",
 )
 @click.option(
+    "--accept-loss",
+    "accept_losses",
+    multiple=True,
+    metavar="FIELD",
+    help="Apply the edit of FIELD although it drops or hides data, or ends running work. `cluster plan` names "
+    "such fields. A section stands for all of its fields, and `all` for every field. Without this option, the "
+    "command asks, even with --yes. Can be repeated.",
+)
+@click.option(
     "-y",
     "--yes",
     is_flag=True,
@@ -101,6 +110,7 @@ def command(
     remove_nodes: bool,
     start_empty: tuple[str, ...],
     erase_disks: tuple[str, ...],
+    accept_losses: tuple[str, ...],
     yes: bool,
     full: bool,
     detail: "Detail",
@@ -119,7 +129,7 @@ def command(
       2    the topology is invalid
       4    a node is unreachable; the other nodes were configured
       5    a test failed on a node
-      6    existing services or disks would be replaced, and you did not agree
+      6    services, disks, data or work would be lost, and you did not agree
       75   another run is active on this cluster
       130  the run was interrupted
 
@@ -165,6 +175,7 @@ def command(
             replace_services=replace_services or yes,
             start_empty=start_empty,
             erase_disks=erase_disks,
+            accept_losses=accept_losses,
             full=full,
             detail=detail,
             debug=context.find_root().obj.debug,

@@ -1,10 +1,11 @@
 """A precheck lets a service inspect the nodes before a run changes them."""
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from cluster_cli.base.node_programs import source_path
+from cluster_cli.contract.holdings import Loss
 from cluster_cli.topology.model import Topology
 
 NodeOutputs = Mapping[str, Mapping[str, Any]]  # the output of `Precheck.program`, by node
@@ -21,11 +22,14 @@ class Precheck:
         arguments: Returns the program's arguments for a node.
         check: Receives each node's output and the valid secrets. It raises ClusterError if the run would
             fail or lose data.
+        losses: Receives each node's output. It returns the losses that only the running service shows, such as
+            jobs that would end. The run continues if the user accepts them.
     """
 
     program: str
     arguments: Callable[[Topology, str], Sequence[str]]
-    check: Callable[[Topology, NodeOutputs, ValidSecrets], None]
+    check: Callable[[Topology, NodeOutputs, ValidSecrets], None] = lambda *_: None
+    losses: Callable[[Topology, NodeOutputs], Iterable[Loss]] = lambda *_: ()
 
     def request(self, topology: Topology, node: str) -> tuple[str, Sequence[str]]:
         """Return the program's source code, and its arguments for a node."""

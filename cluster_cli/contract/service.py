@@ -22,6 +22,7 @@ from cluster_cli.contract.declarations import (
 from cluster_cli.contract.disks import DiskUse
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.frontends import ServiceFrontend
+from cluster_cli.contract.holdings import Holding
 from cluster_cli.contract.kernels import KernelNeed
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.picture import (
@@ -99,6 +100,8 @@ class Service:
         software: Returns the packages that the service needs, as far as some operating systems lack them.
         kernels: Returns what the service needs from the kernel of its nodes, so that a lab can pick their kind.
         disks: Returns the disks that the service's roles format.
+        holdings: Returns the entries of the topology that name or locate data or work. `up` asks before it
+            applies an edit that would drop or hide one.
         members: Returns the service's groups of nodes, and what the loss of a node means for each group. Commands
             such as `cluster upgrade` and `cluster node` use the groups to decide whether a node may be taken out
             of service.
@@ -154,6 +157,7 @@ class Service:
     software: Callable[[Topology], Iterable[Software]] = no_items
     kernels: Callable[[Topology], Iterable[KernelNeed]] = no_items
     disks: Callable[[Topology], Iterable[DiskUse]] = no_items
+    holdings: Callable[[Topology], Iterable[Holding]] = no_items
     members: Callable[[Topology], Iterable[Members]] = no_items
     frontends: Callable[[Topology], Iterable[ServiceFrontend]] = no_items
     listeners: Callable[[Topology], Iterable[Listener]] = no_items

@@ -1,4 +1,4 @@
-"""Apply a topology for `cluster up` and `cluster node`. Ask before replacing services or deleting nodes."""
+"""Apply a topology for `cluster up` and `cluster node`. Ask before anything is replaced, lost or deleted."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -9,6 +9,7 @@ from cluster_cli.base.counts import count
 from cluster_cli.base.events import Detail, RunSummary
 from cluster_cli.operations.existing import data_machines, disks
 from cluster_cli.operations.existing.consent import Consent, ServicesInUseError, ask_to_replace
+from cluster_cli.operations.existing.losses import LossesError, ask_to_accept
 from cluster_cli.operations.rehearsal.applied import store_applied
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.topology_change import write_addresses
@@ -40,6 +41,7 @@ class Request:
         replace_services: Whether services that are in use may be replaced without asking.
         start_empty: The databases, or `kubernetes`, that may start without data on new machines.
         erase_disks: The disks that may be erased, each as NODE:DEVICE.
+        accept_losses: The names of the losses of data or work that need no question.
         is_rolling: Whether the run is a step of a change of one node at a time.
         variables: Further variables of all roles, for this run.
     """
@@ -54,6 +56,7 @@ class Request:
     replace_services: bool = False
     start_empty: Sequence[str] = ()
     erase_disks: Sequence[str] = ()
+    accept_losses: Sequence[str] = ()
     is_rolling: bool = False
     variables: Mapping[str, object] = field(default_factory=dict)
     full: bool = False
@@ -119,13 +122,17 @@ def apply(workspace: Workspace, request: Request) -> tuple[RunDir, Outcome]:
 
 
 def apply_with_consent(workspace: Workspace, request: Request) -> tuple[RunDir, Outcome]:
-    """Apply the topology. If that would replace services in use, ask the user first."""
+    """Apply the topology. If that would lose data or work, or replace services in use, ask the user first."""
+    consent = Consent(request.replace_services, disks=request.erase_disks, losses=request.accept_losses)
     try:
-        return run_up(workspace, request, Consent(request.replace_services, disks=request.erase_disks))
+        return run_up(workspace, request, consent)
+    except LossesError as error:
+        accepted = [*request.accept_losses, *ask_to_accept(error)]
+        return apply_with_consent(workspace, replace(request, accept_losses=accepted))
     except NewAddressesError as error:
         return apply_with_consent(write_addresses(workspace, error.addresses), request)
     except ServicesInUseError as error:
-        return run_up(workspace, request, replace(ask_to_replace(error), disks=request.erase_disks))
+        return run_up(workspace, request, replace(consent, shown=ask_to_replace(error).shown))
 
 
 def run_up(workspace: Workspace, request: Request, consent: Consent) -> tuple[RunDir, Outcome]:

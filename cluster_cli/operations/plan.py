@@ -5,8 +5,10 @@ from dataclasses import dataclass
 
 from cluster_cli.base.errors import Exit
 from cluster_cli.base.events import Detail, Event, TaskEnded
+from cluster_cli.contract.holdings import Loss
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect_nodes
+from cluster_cli.operations.existing.losses import refuse_destruction
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.up import CONTACT, apply, contact_all
@@ -66,11 +68,13 @@ class Plan:
         changes: All changes that `up` would make.
         code: The exit code.
         replaced: The services in use that `up` would replace.
+        losses: The data or work that `up` would drop, hide or end.
     """
 
     changes: tuple[Change, ...]
     code: Exit
     replaced: tuple[ReplacedService, ...] = ()
+    losses: tuple[Loss, ...] = ()
 
 
 def make_plan(workspace: Workspace, request: PlanRequest) -> Plan:
@@ -106,6 +110,7 @@ def compute_plan(run: Run, request: PlanRequest, outcome: Outcome) -> Plan:
     inventory = run.workspace.render()
     stages = stages_for(set(inventory.groups()), tuple(request.only), run.workspace.stages)
     existing = inspect_nodes(run, reachable, [stage.name for stage in stages])
+    refuse_destruction(existing.losses)
     changes += [Change(item.node, EXISTING, item.text, action=item.action) for item in existing.initial_data]
     changes += [Change(disk.use.node, EXISTING, disk.action, action=disk.action) for disk in existing.new_disks]
     changes += [Change(name, LAB, "remove the node", action=REMOVE) for name in removed_nodes(run.workspace)]
@@ -119,8 +124,8 @@ def compute_plan(run: Run, request: PlanRequest, outcome: Outcome) -> Plan:
 
     work = plan_work(run, inventory, existing.states, full=request.full)
     outcome.converged = apply(run, work, stages, reachable, check=True, listener=record_change)
-    code = Exit.CHANGES_PENDING if changes and outcome.code == Exit.OK else outcome.code
-    return Plan(tuple(changes), code, existing.replaced)
+    code = Exit.CHANGES_PENDING if (changes or existing.losses) and outcome.code == Exit.OK else outcome.code
+    return Plan(tuple(changes), code, existing.replaced, existing.losses)
 
 
 def node_changes(run: Run) -> list[Change]:

@@ -10,10 +10,11 @@ from cluster_cli.base.events import Listener, Step, fan_out
 from cluster_cli.nodes import contact
 from cluster_cli.operations.acme_certificates import order_due
 from cluster_cli.operations.backups import copies, own_files
-from cluster_cli.operations.existing import data_machines, disks
+from cluster_cli.operations.existing import data_machines, disks, holdings
 from cluster_cli.operations.existing.consent import Consent, record_consent, require_consent
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import Inspection, inspect_nodes
+from cluster_cli.operations.existing.losses import require_accepted
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.removed_nodes import postpone_removal, remove
 from cluster_cli.providers.interface import Note
@@ -90,7 +91,7 @@ def up(
         verifying: Whether to verify the nodes at the end.
         prepare_rebuild: Set only for a rebuild from backups. It is called with the reachable nodes before any role
             is applied.
-        consent: The user's permission to replace services that are in use.
+        consent: The user's permission to replace services that are in use, and to lose data or work.
         to_remove: Nodes that are no longer in the topology. They are removed after the remaining nodes have taken
             over their work.
         full: Whether to apply every role, even those whose inputs have not changed since the last run.
@@ -130,8 +131,11 @@ def up(
 
         finish_copies(run, reachable)
     inspection = inspect_nodes(run, reachable, [stage.name for stage in stages])
+    require_accepted(inspection.losses, consent.losses)
     disks.require_named(inspection.new_disks, consent.disks)
     replace_services(run, inspection.replaced, consent)
+    for loss in inspection.losses:
+        run.emit(Step(EXISTING, f"accepted: {loss.name}: {loss.text}", keep=True))
     if supply:
         with run.stage(BUNDLE, TITLES[BUNDLE]):
             deliver(run, BUNDLE, supply, reachable, full=full)
@@ -148,6 +152,7 @@ def up(
     work = plan_work(run, inventory, inspection.states, full=full or is_rebuild or bool(inspection.new_disks))
     parallel = inspection.all_unused and has_core_per_node(workspace.topology)
     outcome.converged = apply(run, work, stages, reachable, parallel=parallel, debug=debug)
+    record_holdings(run, inspection.record, outcome.converged, only, stages, reachable)
     if outcome.converged.stopped:
         delete_records(run, nodes_with_user_playbooks(work, stages, reachable))
         return outcome
@@ -193,6 +198,22 @@ def up(
         replicated = bool(workspace.topology.databases) and outcome.converged.changed > 0
         record_applied_roles(run, work, stages, reachable, on_all_nodes=has_new_certificates or replicated)
     return outcome
+
+
+def record_holdings(
+    run: Run,
+    record: holdings.Record,
+    converged: ConvergeResult,
+    only: Sequence[str],
+    stages: Sequence[Stage],
+    nodes: Sequence[str],
+) -> None:
+    """Record on the nodes where the data is, for the services that the run has applied."""
+    if converged.interrupted or converged.error:
+        return
+    failed = {task.stage for task in converged.failures}
+    applied = holdings.applied_services(only, [stage.name for stage in stages], failed)
+    holdings.renew_record(run.workspace, record, applied, [n for n in nodes if n not in converged.unreachable])
 
 
 def nodes_with_user_playbooks(work: Work, stages: Sequence[Stage], nodes: Sequence[str]) -> list[str]:

@@ -147,7 +147,7 @@ class Lab:
         path.write_text(
             yaml.safe_dump({key: sections[key] for key in MACHINE_SECTIONS if key in sections}, sort_keys=False)
         )
-        self.run("up", "--yes", "--no-verify")
+        self.run("up", "--yes", "--no-verify", "--accept-loss", "all")
 
 
 def has_value(data: Data, node: str, value: str) -> bool:

@@ -11,6 +11,8 @@ from ansible_collections.cluster.core.plugins.module_utils.units import SYSTEM_S
 from tests.e2e.support.command import cluster, wait_for
 from tests.e2e.support.status_page import Browser
 
+from .editing import try_edit
+from .edits import edits_by_example
 from .lab import Lab
 from .subject import Subject
 
@@ -72,6 +74,15 @@ def assert_data_is_kept(lab: Lab, subject: Subject) -> None:
     """Fail unless each node has the value that was written last."""
     for group in subject.replicated:
         lab.expect(lab.data(subject, group), "first-value")
+
+
+def test_an_edit_loses_nothing_without_a_question(lab: Lab, subject: Subject) -> None:
+    if not (edits := edits_by_example(subject.service.name).get(subject.example.name)):
+        pytest.skip("no edits are listed for it in this example")
+    for edit in edits:
+        try_edit(lab, edit, partial(assert_data_is_kept, lab, subject))
+    assert_data_is_kept(lab, subject)
+    lab.assert_up_changes_nothing()
 
 
 def test_it_survives_the_loss_of_a_node(lab: Lab, subject: Subject) -> None:

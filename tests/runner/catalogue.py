@@ -70,12 +70,20 @@ def conformance() -> Iterator[Group]:
     suite = relative(sorted(ROOT.glob("tests/conformance/*.py")))
     for example in examples().values():
         name, services = f"conformance/{example.name}", [service.name for service in example.services]
+        edits = [f"tests/conformance/edits/{service}.yml" for service in services]
         yield Group(
             name,
             When.CORE if name in CORE else When.CHANGED,
             (*PYTEST, "tests/conformance", "--example", example.name),
             f"The services {', '.join(services)}.",
-            (*suite, *relative([example.path]), *services, *example.roles, *declared_owners().get(name, ())),
+            (
+                *suite,
+                *relative([example.path]),
+                *services,
+                *edits,
+                *example.roles,
+                *declared_owners().get(name, ()),
+            ),
             tuple(file for file in suite if "/test_" in file),
             needs=tuple(NEEDS.findall(example.path.read_text())),
         )

@@ -27,7 +27,8 @@ def plan_text(row: Row) -> str:
         return f"failed: {row['error']}"
     stages = ", ".join(dict.fromkeys(change["stage"] for change in row["changes"]))
     replaced = f"; replaces {count(len(row['replaced']), 'service')} in use" if row["replaced"] else ""
-    return (f"{count(len(row['changes']), 'change')} in {stages}" if stages else "nothing") + replaced
+    lost = f"; loses data or work: {', '.join(loss['name'] for loss in row['losses'])}" if row["losses"] else ""
+    return (f"{count(len(row['changes']), 'change')} in {stages}" if stages else "nothing") + lost + replaced
 
 
 def cells(verb: str, row: Row) -> dict[str, Cell]:

@@ -19,17 +19,19 @@ HEADING = "Services in use that `up` will replace, stop or block:"
 
 @dataclass(frozen=True)
 class Consent:
-    """The user's consent to replace services, and to erase disks.
+    """The user's consent to replace services, to erase disks, and to lose data or work.
 
     Attributes:
         everything: Whether the user agreed to all replacements, with --replace-services.
         shown: The replacements that the user saw and confirmed.
         disks: The disks that may be erased, each as NODE:DEVICE. `everything` does not cover disks.
+        losses: The names of the losses that the user accepts. `everything` does not cover them either.
     """
 
     everything: bool = False
     shown: Collection[ReplacedService] = field(default=())
     disks: Collection[str] = ()
+    losses: Collection[str] = ()
 
     def covers(self, replaced: ReplacedService) -> bool:
         """Return whether this service may be replaced."""

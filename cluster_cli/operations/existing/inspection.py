@@ -10,9 +10,19 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.base.node_programs import source_path, with_imports
 from cluster_cli.base.outcome import Outcome
+from cluster_cli.contract.holdings import Loss
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
-from cluster_cli.operations.existing import data_machines, databases, disks, logins, releases, servers, services
+from cluster_cli.operations.existing import (
+    data_machines,
+    databases,
+    disks,
+    holdings,
+    logins,
+    releases,
+    servers,
+    services,
+)
 from cluster_cli.operations.removed_nodes import run_on_removed_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state import work
@@ -52,6 +62,8 @@ class Inspection:
         preparations: For each node, what must be set up before its packages can be installed.
         without_python: The nodes that need an additional Python, and do not have it yet.
         new_disks: The disks that the run would format.
+        record: The nodes' record of the holdings.
+        losses: The data or work that the run would drop, hide or end.
     """
 
     replaced: tuple[services.ReplacedService, ...] = ()
@@ -60,6 +72,8 @@ class Inspection:
     preparations: Mapping[str, Sequence[str]] = field(default_factory=dict)
     without_python: tuple[str, ...] = ()
     new_disks: tuple[disks.NewDisk, ...] = ()
+    record: holdings.Record = field(default_factory=holdings.Record)
+    losses: tuple[Loss, ...] = ()
 
     @property
     def all_unused(self) -> bool:
@@ -75,6 +89,7 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
     workspace = run.workspace
     # A lab node has no pre-existing services, so the probes for them are skipped in labs.
     probes = [STATE, "releases", *([] if workspace.topology.traits.disposable else ["services", "servers"])]
+    probes.append(holdings.PROBE)
     if logins.STAGE in stages and not workspace.topology.traits.disposable:
         probes.append("logins")
     if databases.STAGES & set(stages):
@@ -91,8 +106,11 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
             run.emit(Step(STAGE, text, node, keep=True))
         secrets = Secrets.open(workspace.paths.secrets, workspace.topology.name).entries() if prechecks else {}
         accepted = {name: secret.accepted_values.values() for name, secret in secrets.items()}
+        record = holdings.newest_record(workspace.topology, reports[holdings.PROBE])
+        losses = holdings.losses(workspace.topology, record)
         for name, precheck in prechecks.items():
             precheck.check(workspace.topology, reports[name], accepted)
+            losses += precheck.losses(workspace.topology, reports[name])
         initial_data = check_databases(workspace, reports["databases"]) if "databases" in reports else ()
         for item in initial_data:
             run.emit(Step(STAGE, item.text, item.node, keep=True))
@@ -106,7 +124,16 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
         preparations = {node: releases.preparations(workspace.topology, node, systems[node]) for node in systems}
         without_python = tuple(node for node in systems if systems[node].get("lacks_python"))
         new_disks = disks.new_disks(uses, reports.get("disks", {}), accepted)
-        return Inspection(tuple(replaced), initial_data, reports[STATE], preparations, without_python, new_disks)
+        return Inspection(
+            tuple(replaced),
+            initial_data,
+            reports[STATE],
+            preparations,
+            without_python,
+            new_disks,
+            record,
+            tuple(losses),
+        )
 
 
 def check_databases(workspace: Workspace, reports: Mapping[str, Any]) -> tuple[databases.InitialData, ...]:
@@ -130,6 +157,8 @@ def run_probes(run: Run, nodes: Sequence[str], probes: Sequence[str]) -> dict[st
             return logins.source(), [logins.request(run.workspace.host(node))]
         if name in PRECHECKS:
             return PRECHECKS[name].request(topology, node)
+        if name == holdings.PROBE:
+            return probe_source(name), holdings.probe_arguments(topology)
         if name == "disks":
             return disks.source(), disks.devices_on(topology, node)
         if name == "servers":

@@ -58,6 +58,7 @@ def plan_row(answer: Answer) -> Row:
         "code": answer.code,
         "changes": answer.document["changes"] if is_complete else None,
         "replaced": answer.document.get("replaced", []),
+        "losses": answer.document.get("losses", []),
         "error": "" if is_complete else answer.reason,
     }
 

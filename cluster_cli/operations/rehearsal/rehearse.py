@@ -21,6 +21,7 @@ from cluster_cli.operations.apply import Request, bring_up
 from cluster_cli.operations.bundles.build import build_bundle, check_bundle
 from cluster_cli.operations.down import destroy_nodes
 from cluster_cli.operations.drills.measures import slo_violations
+from cluster_cli.operations.existing.losses import ALL
 from cluster_cli.operations.fleet.fleet import summarise
 from cluster_cli.operations.rehearsal.applied import Contents, applied_files, present_files, unpack
 from cluster_cli.operations.rehearsal.noticing import under_clients
@@ -76,7 +77,7 @@ def twin_folder(workspace: Workspace, *, keep: bool) -> Iterator[Path]:
 
 def apply_to_twin(path: Path) -> RunSummary:
     """Apply the twin's topology, with every consent."""
-    summary = bring_up(path, Request(may_delete=True, replace_services=True, detail="quiet"))
+    summary = bring_up(path, Request(may_delete=True, replace_services=True, accept_losses=[ALL], detail="quiet"))
     emit(TopologyApplied(summary, False))
     return summary
 
