@@ -49,7 +49,7 @@ databases:
   group: {engine: mysql, mode: group_replication, nodes: [n6, n7, n8], backup: {enabled: false}}
   other: {engine: mysql, mode: replication, nodes: [n9, n10], backup: {enabled: false}}
 backup: {nodes: [n3]}
-monitoring: {nodes: [watch]}
+monitoring: {nodes: [watch], receivers: none}
 """.replace("NODES", "\n  ".join(f"n{i}: {{address: 192.0.2.{i}}}" for i in range(1, 12)))
 # The node whose files are rendered, for each list of tasks.
 TASKS = {

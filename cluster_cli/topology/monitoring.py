@@ -129,6 +129,17 @@ class Receiver(Model):
     )
 
 
+def none_as_empty(value: object) -> object:
+    """Return no receivers for the word `none`, and any other value unchanged."""
+    return {} if value == "none" else value
+
+
+Receivers = Annotated[
+    dict[Name, Receiver],
+    BeforeValidator(none_as_empty, json_schema_input_type=dict[Name, Receiver] | Literal["none"]),
+]
+
+
 class TargetTls(Model):
     """How Prometheus checks the certificate of a target."""
 
@@ -228,10 +239,10 @@ class Monitoring(Model):
     rules: tuple[FilePath, ...] = Field(
         default=(), description="Files with your own alerting and recording rules, in Prometheus's format."
     )
-    receivers: dict[Name, Receiver] = Field(
+    receivers: Receivers = Field(
         default={},
-        description="Receivers of notifications. If none are set, alerts appear only in `cluster alerts` and "
-        "`cluster status`.",
+        description="Receivers of notifications. Only a lab may omit this field. With `none`, alerts appear only "
+        "in `cluster alerts` and `cluster status`.",
     )
     runbooks: PageUrl | None = Field(
         default=None,

@@ -29,6 +29,14 @@ def receivers(topology: Topology) -> Iterator[tuple[FieldPath, Receiver]]:
         yield ("monitoring", "receivers", name), receiver
 
 
+def alerts_reach_somebody(topology: Topology) -> Iterator[Problem]:
+    """Report a cluster other than a lab that has neither a receiver nor `receivers: none`."""
+    monitoring = topology.monitoring
+    if monitoring and "receivers" not in monitoring.model_fields_set and not topology.traits.disposable:
+        hint = "add `receivers` with a webhook, a mailbox or a channel, or write `receivers: none`"
+        yield Problem(("monitoring",), "nobody would be notified of an alert, such as a failed backup", hint)
+
+
 def receivers_have_one_kind(topology: Topology) -> Iterator[Problem]:
     """Report receivers that do not set exactly one kind of destination."""
     for path, receiver in receivers(topology):
@@ -126,6 +134,7 @@ def grafana_repository_exists(topology: Topology) -> Iterator[Problem]:
 
 
 RULES = (
+    alerts_reach_somebody,
     receivers_have_one_kind,
     configs_have_no_secrets,
     targets_are_valid,

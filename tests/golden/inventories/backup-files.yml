@@ -14,4 +14,4 @@ backup:
   files:
     site: {nodes: [web1, db1], paths: [/srv/www, /etc/passwd]}
     mail: {nodes: [web1], paths: [/var/mail], fetched: hourly}
-monitoring: {nodes: [bak1]}
+monitoring: {nodes: [bak1], receivers: none}

@@ -20,4 +20,4 @@ ceph:
   settings: {osd: {osd_memory_target: 8G}}
 shares:
   uploads: {engine: cephfs, mount: {path: /srv/uploads, nodes: [web]}}
-monitoring: {nodes: [web]}
+monitoring: {nodes: [web], receivers: none}

@@ -21,4 +21,4 @@ databases:
     delayed: {db4: 1h}
     through: edge
     schemas: [shop]
-monitoring: {nodes: [mon1]}
+monitoring: {nodes: [mon1], receivers: none}

@@ -20,4 +20,4 @@ load_balancers:
       inside: {bind: 8080, backend: shop, address: 10.0.0.100}
     backends: {shop: {nodes: ["web[1:2]"], port: 80}}
 web: {shop: {nodes: ["web[1:2]"]}}
-monitoring: {nodes: [lb1]}
+monitoring: {nodes: [lb1], receivers: none}

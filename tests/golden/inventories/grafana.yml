@@ -13,5 +13,6 @@ system:
 web:
   shop: {nodes: [web1]}
 monitoring:
+  receivers: none
   nodes: [mon1, mon2]
   grafana: {nodes: [mon2, web1], repository: grafana}

@@ -26,4 +26,4 @@ hadoop:
   settings: {dfs.blocksize: 256m, fs.trash.interval: 1440}
   backup: true
 backup: {nodes: [other]}
-monitoring: {nodes: [other]}
+monitoring: {nodes: [other], receivers: none}

@@ -18,7 +18,7 @@ web: {shop: {nodes: [db1.dc1.example.com, 3db]}}
 databases:
   orders: {nodes: [db1.dc1.example.com, db1.dc2.example.com, 3db], schemas: [orders]}
 backup: {nodes: [lb1.dc1.example.com]}
-monitoring: {nodes: [lb1.dc1.example.com]}
+monitoring: {nodes: [lb1.dc1.example.com], receivers: none}
 logs: {nodes: [01-lb]}
 audit: {collectors: [01-lb]}
 time: {servers: [lb1.dc1.example.com, 01-lb]}

@@ -5,3 +5,4 @@ nodes:
 monitoring:
   nodes: [mon1]
   grafana: {repository: graphana}
+  receivers: none

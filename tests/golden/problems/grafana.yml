@@ -10,3 +10,4 @@ firewall: {open: [{port: 3000, nodes: [mon1]}]}
 monitoring:
   nodes: [mon1]
   grafana: {nodes: [mon1, mon3], repository: grafana}
+  receivers: none

@@ -5,7 +5,7 @@ from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
 from tests.connections import ACCESS
 
-HEAD = "name: s\nnetwork: {subnet: 192.0.2.0/24}\nmonitoring: {nodes: [mon]}\n"
+HEAD = "name: s\nnetwork: {subnet: 192.0.2.0/24}\nmonitoring: {nodes: [mon], receivers: none}\n"
 NODES = """
 nodes:
   lb1: {address: 192.0.2.11}

@@ -30,6 +30,8 @@ how-to/adopt:
   nodes: {"edge[1:2]": {address: 10.89.190.11}, app1: {address: 10.89.190.21}}
   load_balancers: {edge: {backends: {app-servers: {nodes: [app1], port: 80}, api: {nodes: [app1], port: 81}}}}
 
+how-to/alerts: {monitoring: {receivers: none}}
+
 how-to/applications:
   caches: {sessions: {nodes: [db1, db2, db3], accounts: {shop: {}}}}
   shares: {uploads: {nodes: [db1, db2, db3], mount: {path: /srv/uploads, nodes: [web1, web2]}}}

@@ -12,7 +12,7 @@ ssh: {{user: deploy}}
 time: {{servers: [ops1, ops2], upstream: [ntp.example.com]}}
 audit: {{collectors: [ops1]}}
 logs: {{nodes: [ops1, ops2]}}
-monitoring: {{nodes: [ops1, ops2]}}
+monitoring: {{nodes: [ops1, ops2], receivers: none}}
 backup: {{nodes: [ops3]}}
 access: {{operators: {{alice: {{role: admin}}}}}}
 firewall: {{operators: [192.0.2.0/28]}}

@@ -38,7 +38,7 @@ coordination:
 shares:
   files: {nodes: [z1, z2, z3], nfs: {through: edge, networks: [10.0.0.0/24]}}
 backup: {nodes: [vault]}
-monitoring: {nodes: [lb], grafana: {nodes: [lb], repository: grafana}}
+monitoring: {nodes: [lb], receivers: none, grafana: {nodes: [lb], repository: grafana}}
 load_balancers:
   edge:
     nodes: [lb, lb2]

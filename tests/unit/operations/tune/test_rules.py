@@ -26,7 +26,7 @@ nodes:
   lb1: {address: 10.0.0.11}
   web[1:2]: {address: "10.0.0.[21:22]"}
   db[1:3]: {address: "10.0.0.[31:33]"}
-monitoring: {nodes: [lb1]}
+monitoring: {nodes: [lb1], receivers: none}
 load_balancers:
   edge:
     nodes: [lb1]

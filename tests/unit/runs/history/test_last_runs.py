@@ -28,7 +28,7 @@ name: shop
 provider: existing
 network: {subnet: 192.0.2.0/24}
 nodes: {web1: {address: 192.0.2.1}, mon1: {address: 192.0.2.2}, mon2: {address: 192.0.2.3}}
-monitoring: {nodes: [mon1, mon2]}
+monitoring: {nodes: [mon1, mon2], receivers: none}
 """
 
 

@@ -20,6 +20,7 @@ TOPOLOGY = """name: s
 network: {subnet: 192.0.2.0/24}
 nodes: {a: {address: 192.0.2.11}, b: {address: 192.0.2.12}}
 monitoring:
+  receivers: none
   nodes: [a, b]
 """
 
