@@ -66,6 +66,7 @@ def reports(release: str) -> dict[str, Any]:
         "__access_accounts": {"stdout": json.dumps(accounts)},
         "__hardening_compare_result": {"stdout": json.dumps(hardening)},
         "__hardening_update_files": [],
+        "__ntp_found_sources": {"stdout": json.dumps(["refclock PHC /dev/ptp0", "server 192.0.2.9 iburst"])},
         "__ntp_keys": [{"number": 1, "value": "ab" * 32}],
         "__ntp_waitunsynced_check": {"rc": 1},
         "__ssh_trust_node": {"penalties": False},

@@ -35,20 +35,25 @@ def ntp_vars(topology: Topology, name: str) -> dict[str, Any]:
         "ntp_servers": [] if is_server else servers,
         "ntp_peers": [server for server in servers if server["name"] != name] if is_server else [],
         "ntp_upstream": list(topology.time.upstream) if is_server else [],
+        "ntp_own_sources": is_server and uses_own_sources(topology),
         "ntp_allow": allowed_networks(topology) if is_server else [],
     }
 
 
-def no_upstream_warning(topology: Topology) -> str:
-    """Return a warning if the clocks of existing machines have no external time source. Otherwise, return "".
+def uses_own_sources(topology: Topology) -> bool:
+    """Return whether the time servers keep their machines' sources. Those of a lab have the host's time."""
+    return bool(
+        topology.time and "upstream" not in topology.time.model_fields_set and not topology.traits.on_this_machine
+    )
 
-    A time server that shares the kernel of the control machine has its clock, and needs no source.
-    """
-    if topology.time is None or topology.time.upstream or all(map(topology.shares_kernel, topology.time.servers)):
+
+def no_upstream_warning(topology: Topology) -> str:
+    """Return a warning if a closed site may depend on a public pool for its time. Otherwise, return ""."""
+    if not (topology.system.bundle and uses_own_sources(topology)):
         return ""
     return (
-        f"all clocks follow {' or '.join(topology.time.servers)}. Without an external time source, they will"
-        " drift by seconds a day. List your time servers in `time.upstream`"
+        "a time server without sources of its own gets its distribution's pool, which a closed site cannot reach."
+        " List your time servers in `time.upstream`"
     )
 
 

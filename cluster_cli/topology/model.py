@@ -231,8 +231,12 @@ class System(Model):
         description=f"Operating system of existing machines: {RELEASE_TITLES}. "
         "`cluster up` refuses a machine that runs another one. Default: any system that is based on Debian.",
     )
-    timezone: Timezone = Field(default="Etc/UTC", description="Time zone.")
-    locale: Locale = Field(default="C.UTF-8", description="Locale.")
+    timezone: Timezone | None = Field(
+        default=None, description="Time zone. Default: an existing machine keeps its own, and others get Etc/UTC."
+    )
+    locale: Locale | None = Field(
+        default=None, description="Locale. Default: an existing machine keeps its own, and others get C.UTF-8."
+    )
     packages: tuple[Package, ...] = Field(default=(), description="Additional packages to install on every node.")
     repositories: dict[Name, Repository] = Field(
         default={}, description="Additional package repositories, by name."
@@ -256,8 +260,8 @@ class Time(Model):
     servers: NodeList = Field(description="Nodes that serve time (NTP) to the other nodes.")
     upstream: tuple[HostName, ...] = Field(
         default=(),
-        description="External time servers. If none are set, the clocks of existing machines agree with each "
-        "other, but drift away from the true time.",
+        description="External time servers. Default: each time server keeps the sources that it had, or gets "
+        "those of its distribution. With `[]`, the clocks agree with each other, but drift from the true time.",
     )
 
 

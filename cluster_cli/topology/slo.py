@@ -23,7 +23,7 @@ class DrillWindow(Model):
         description="Days on which the maintenance window starts. During this window, drills need no "
         "confirmation.",
     )
-    start: TimeOfDay = Field(description="Start of the window, in the nodes' time zone.")
+    start: TimeOfDay = Field(description="Start of the window, in `system.timezone`, or else in UTC.")
     span: Annotated[int, DurationRange("15m", "1d"), PlainSerializer(duration_text)] = Field(
         default=2 * HOUR, description="Length of the window."
     )

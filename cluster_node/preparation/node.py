@@ -236,8 +236,8 @@ def live_changes(request: Mapping[str, Any]) -> Iterator[Change]:
     """Yield a change for each setting of the running system that differs from the request."""
     yield from hostname_changes(choose_hostname(socket.gethostname(), request["hostname"], request["hosts"]))
     yield from sysctl_changes(request["sysctl"])
-    yield from timezone_changes(request["timezone"])
-    yield from locale_changes(request["locale"])
+    yield from timezone_changes(request["timezone"]) if request["timezone"] else ()
+    yield from locale_changes(request["locale"]) if request["locale"] else ()
 
 
 def choose_hostname(current: str, configured: str, hosts: Sequence[Mapping[str, Any]]) -> str:

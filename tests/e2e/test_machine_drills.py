@@ -40,7 +40,7 @@ ssh: {{user: root, sudo: false, key: {key}}}
 firewall: {{rollback: 300s}}
 system: {{sysctl: {{kernel.randomize_va_space: 0}}}} # lets QEMU reuse translated code: 40 % less work
 nodes: {{machine: {{address: 10.89.134.31}}}}
-time: {{servers: [machine]}}
+time: {{servers: [machine], upstream: []}}
 slo: {{outage: 10m, failed_requests: 100}}
 {service}
 """

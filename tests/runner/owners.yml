@@ -53,6 +53,7 @@ e2e/drills_shipping: [cluster_*/*drill*, cluster_cli/control/logs/*]
 e2e/existing_databases: &existing [cluster_cli/operations/existing/*, cluster_node/sent/existing/*, undo]
 e2e/existing_servers: *existing
 e2e/existing_services: *existing
+e2e/existing_time: [ntp, base, preparation]
 e2e/fencing: [fencing, cluster_cli/*/pacemaker/fenc*, cluster_cli/providers/containers/controllers/*]
 e2e/first: [keepalived, virtual_ips, haproxy, cluster_cli/operations/plan*, cluster_cli/operations/up.py, cluster_cli/runs/*]
 e2e/first_release: &takeover

@@ -10,7 +10,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.adopt import balancers, databases, keepalived
 from cluster_cli.operations.adopt.balancer import Balancer
 from cluster_cli.operations.adopt.machines import Machine, ssh_settings
-from cluster_cli.operations.adopt.source import ReviewNote, Sourced, SourceLine
+from cluster_cli.operations.adopt.source import ReviewNote, Sourced
 from cluster_cli.providers.traits import OWN_MACHINES
 
 
@@ -32,7 +32,7 @@ class Draft:
 def draft_topology(name: str, machines: Sequence[Machine]) -> Draft:
     """Return the topology of these machines."""
     refuse_duplicate_names(machines)
-    notes = [*system_change_notes(machines), *databases.unmanaged_notes(machines)]
+    notes = list(databases.unmanaged_notes(machines))
     instances = []
     for machine in machines:
         machine_instances, keepalived_notes = keepalived.parse_instances(
@@ -95,26 +95,10 @@ def node_entry(machine: Machine, address: IPv4Address, common: Mapping[str, Any]
 
 
 def system_settings(machines: Sequence[Machine]) -> dict[str, Any]:
-    """Return the time zone and the locale that most machines have."""
+    """Return the time zone and the locale, if all machines have the same. Otherwise each machine keeps its own."""
     fields = {"timezone": "time_zone", "locale": "locale"}
-    counters = {
-        field: Counter(machine.configuration[key] for machine in machines) for field, key in fields.items()
-    }
-    return {field: value for field, counter in counters.items() if (value := counter.most_common(1)[0][0])}
-
-
-def system_change_notes(machines: Sequence[Machine]) -> Iterator[ReviewNote]:
-    """Yield a review note for each time zone or locale that will change. All nodes get the most common value."""
-    common = system_settings(machines)
-    for machine in machines:
-        for field, (key, file) in {
-            "timezone": ("time_zone", "/etc/localtime"),
-            "locale": ("locale", "/etc/default/locale"),
-        }.items():
-            if (value := machine.configuration[key]) and value != common[field]:
-                reason = f"it will become {common[field]}, as on the other machines"
-                cron_warning = "; check the times of this machine's cron jobs" if field == "timezone" else ""
-                yield ReviewNote(SourceLine(machine.name, file, 0), value, reason + cron_warning)
+    found = {field: {machine.configuration[key] for machine in machines} for field, key in fields.items()}
+    return {field: value for field, values in found.items() if len(values) == 1 and (value := values.pop())}
 
 
 def refuse_duplicate_names(machines: Sequence[Machine]) -> None:

@@ -92,7 +92,7 @@ def confirm_action(workspace: Workspace, consequence: str, *, force: bool, yes: 
     window, and whenever `force` is true. A forced action can interrupt clients for as long as the action lasts.
     """
     topology = workspace.topology
-    now = datetime.now(ZoneInfo(topology.system.timezone))
+    now = datetime.now(ZoneInfo(topology.system.timezone or "Etc/UTC"))
     if topology.traits.disposable or (
         not force and topology.slo.drills and is_in_window(topology.slo.drills, now)
     ):

@@ -170,6 +170,7 @@ def replaced_time_services(host: Host, report: Mapping[str, Any]) -> Iterator[Re
     """Yield the node's existing NTP services that have custom settings and that chrony would replace."""
     if "ntp" not in host.groups:
         return
+    keeps_sources = host.vars["ntp_own_sources"]
     for unit in TIME_SERVERS:
         config = report["configs"].get(unit)
         if unit in report["units"] and (config or unit in ("ntp", "openntpd")):
@@ -178,8 +179,9 @@ def replaced_time_services(host: Host, report: Mapping[str, Any]) -> Iterator[Re
                 host.name,
                 unit,
                 "ntp",
-                f"{unit}{used} will no longer set the clock, because the cluster configures chrony",
-                "add its servers to `time.upstream`",
+                f"{unit}{used} will no longer set the clock, because the cluster configures chrony"
+                + (" with its sources" if keeps_sources else ""),
+                "remove the section `time`" if keeps_sources else "add its servers to `time.upstream`",
                 files=(config,) if config else (),
                 asks=False,
             )

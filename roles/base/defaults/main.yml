@@ -14,8 +14,9 @@ base_repositories_of_roles: []
 base_bundle: false
 # Kernel settings, for example {net.ipv4.ip_nonlocal_bind: 1}.
 base_sysctl: {}
-base_timezone: Etc/UTC
-base_locale: C.UTF-8
+# Time zone and default locale, such as Etc/UTC and C.UTF-8. If empty, the node keeps its own.
+base_timezone: ""
+base_locale: ""
 # Units that the node needs. The role stops other units that `cluster` has set up. If the list is empty, no unit is stopped.
 base_units: []
 # The role has a built-in list of units that it stops if they are not in base_units. These units are added to that list.

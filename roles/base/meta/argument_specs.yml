@@ -78,10 +78,10 @@ argument_specs:
         description: Kernel settings by name.
       base_timezone:
         type: str
-        description: Name of the timezone, such as Etc/UTC.
+        description: Name of the timezone, such as Etc/UTC. If empty, the node keeps its own.
       base_locale:
         type: str
-        description: Default locale, such as C.UTF-8.
+        description: Default locale, such as C.UTF-8. If empty, the node keeps its own.
       base_units:
         type: list
         elements: str

@@ -30,8 +30,10 @@
         content: "{{ __base_node.hosts_template }}"
         mode: "0644"
         state: "{{ 'present' if __base_node.hosts_template else 'kept' }}"
-      - {path: /etc/timezone, content: "{{ base_timezone }}\n"}
-      - {path: "{{ __base_node.locale_path }}", content: "LANG={{ base_locale }}\n"}
+      - {path: /etc/timezone, content: "{{ base_timezone }}\n", state: "{{ 'present' if base_timezone else 'kept' }}"}
+      - path: "{{ __base_node.locale_path }}"
+        content: "LANG={{ base_locale }}\n"
+        state: "{{ 'present' if base_locale else 'kept' }}"
       - path: /etc/sysctl.d/90-cluster.conf
         content: "{{ lookup('cluster.core.template', 'sysctl.conf.j2') }}"
         state: "{{ 'present' if base_sysctl else 'absent' }}"

@@ -2,8 +2,8 @@
 # Timezones other than UTC and locales other than C need additional packages.
 __base_packages: >-
   {{ (base_packages + lookup('cluster.core.platform', 'packages', 'base',
-        *((['base/time_zones'] if base_timezone not in ['UTC', 'Etc/UTC', 'Universal', 'Zulu'] else [])
-          + (['base/locales'] if base_locale not in ['C', 'C.UTF-8', 'POSIX'] else [])))) | unique }}
+        *((['base/time_zones'] if base_timezone not in ['', 'UTC', 'Etc/UTC', 'Universal', 'Zulu'] else [])
+          + (['base/locales'] if base_locale not in ['', 'C', 'C.UTF-8', 'POSIX'] else [])))) | unique }}
 
 # The request that is passed, as JSON, to the program preparation.node.
 __base_request:

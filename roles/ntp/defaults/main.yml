@@ -9,6 +9,8 @@ ntp_servers: []
 ntp_peers: []
 # Only for a server: its upstream time sources, as addresses or names of pools.
 ntp_upstream: []
+# Only for a server without ntp_upstream: whether it keeps the sources that the machine had, or gets those of its distribution.
+ntp_own_sources: true
 # Only for a server: the networks whose clients it serves.
 ntp_allow: []
 # Shortest and longest polling interval within the cluster, as powers of 2 in seconds.

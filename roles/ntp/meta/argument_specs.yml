@@ -32,6 +32,9 @@ argument_specs:
         type: list
         elements: str
         description: Only for a server. Names or addresses of its upstream time sources.
+      ntp_own_sources:
+        type: bool
+        description: Only for a server without ntp_upstream. Whether it keeps the machine's sources, or gets those of its distribution.
       ntp_allow:
         type: list
         elements: str

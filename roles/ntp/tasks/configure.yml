@@ -9,6 +9,13 @@
   changed_when: false # the command only reads
   failed_when: false # a non-zero exit code only means that the option is not supported
 
+- name: Find the time sources that this machine had
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'ntp.sources') }}"
+    arguments: ["{{ __ntp_config }}", "{{ 'container' if __ntp_in_container else 'machine' }}"]
+  register: __ntp_found_sources
+  when: ntp_role == 'server' and ntp_own_sources and not ntp_upstream
+
 - name: Write the configuration of chrony
   cluster.core.managed_files:
     files:

@@ -18,3 +18,6 @@ __ntp_keys: "{{ lookup('cluster.core.secret', 'ntp_key', valid=true, numbered=tr
 # waits for 300 s. This option removes the wait.
 __ntp_waitunsynced: " waitunsynced 0"
 __ntp_waitunsynced_if_supported: "{{ __ntp_waitunsynced if __ntp_waitunsynced_check['rc'] | default(1) == 0 else '' }}"
+
+# The machine's own sources, as directives of chrony.
+__ntp_own_sources: "{{ __ntp_found_sources['stdout'] | default('[]') | from_json }}"

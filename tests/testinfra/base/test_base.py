@@ -3,6 +3,7 @@
 import re
 
 import files
+import pytest
 
 from cluster_cli.nodes.collect import Program
 from cluster_node.packages.query import parse_installed, query_command
@@ -104,12 +105,16 @@ def test_no_package_is_half_installed(observed):
 
 
 def test_timezone_is_set(node, observed):
+    if not node.vars["base_timezone"]:
+        pytest.skip("the topology names no time zone")
     name, offset, expected = observed["timezone"].stdout.split()
     assert name == node.vars["base_timezone"]
     assert offset == expected
 
 
 def test_locale_exists(node, observed):
+    if not node.vars["base_locale"]:
+        pytest.skip("the topology names no locale")
     name, charmap = observed["locale"].stdout.split()
     assert name == node.vars["base_locale"]
     assert observed["locale"].stderr == ""

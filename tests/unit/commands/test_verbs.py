@@ -67,6 +67,8 @@ def test_validate_shows_the_place_and_exits_2(tmp_path: Path) -> None:
 
 def test_validate_warns_of_drifting_clocks_and_exits_0(tmp_path: Path) -> None:
     assert run("init", tmp_path, "--template", "web").returncode == 0
+    with (tmp_path / "topology.yml").open("a") as file:
+        file.write("system: {release: trixie, bundle: software.tar}\n")
     result = run("validate", tmp_path, "-o", "json")
     assert result.returncode == 0
     assert "time.upstream" in result.stderr

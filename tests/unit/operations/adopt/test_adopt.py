@@ -116,8 +116,8 @@ def test_settings_that_differ_within_a_pair_are_listed(monkeypatch: pytest.Monke
     assert [(str(row.source), row.text) for row in result.notes if row.source.node == "lb12"] == [
         ("lb12:/etc/haproxy/haproxy.cfg:10", "max_connections"),
         ("lb12:/etc/keepalived/keepalived.conf:7", "10.0.0.100/24"),
-        ("lb12:/etc/localtime", "Asia/Tokyo"),
     ]
+    assert "timezone" not in result.text  # each machine keeps its own
 
 
 def test_a_virtual_ip_without_a_load_balancer_is_listed(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,0 +1,1 @@
+"""Find the time sources that a machine had before `cluster` configured chrony."""
