@@ -3,11 +3,25 @@
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import PurePosixPath
 
+from pydantic import Field, SkipValidation
+
 from cluster_cli.contract.stores import DataStore, Directory, Unsaved
-from cluster_cli.topology.backup import OWN_FILES, FileSet
+from cluster_cli.topology.backup import OWN_FILES, Backup, FileSet
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.moving_files import owning_group
 
 Declared = Sequence[DataStore | Unsaved]
+
+
+class CompleteBackup(Backup):
+    """The section `backup` of a complete topology, which also knows the stores that are not among its `files`."""
+
+    declared: SkipValidation[Declared] = Field(default=(), exclude=True)
+
+
+def all_stores(topology: Topology) -> Declared:
+    """Return the stores of all services, as they are declared; none if there is no section `backup`."""
+    return topology.backup.declared if isinstance(topology.backup, CompleteBackup) else ()
 
 
 def with_stores(topology: Topology, declared: Declared) -> Topology:
@@ -17,12 +31,21 @@ def with_stores(topology: Topology, declared: Declared) -> Topology:
     wanted = [store for store in stores if store.nodes and store.backup is not False]
     named = with_unique_names(topology, [store for store in wanted if not covering_set(topology, store)])
     files = {**topology.backup.files, **{store.name: store for store in named}}
-    return topology.model_copy(update={"backup": topology.backup.model_copy(update={"files": files})})
+    fields = {**dict(topology.backup), "files": files, "declared": declared}
+    backup = CompleteBackup.model_construct(topology.backup.model_fields_set, **fields)
+    return topology.model_copy(update={"backup": backup})
 
 
 def with_known_nodes(topology: Topology, store: DataStore) -> DataStore:
     """Return a copy of a store without the nodes that are not in the topology. Validation reports those."""
     nodes = tuple(node for node in dict.fromkeys(store.nodes) if node in topology.nodes)
+    if isinstance(store, Directory) and store.shared and topology.backup:
+        # A backup node that mounts a share neither reads it, nor backs up a repository that it keeps there.
+        keepers = [node for node in nodes if node in topology.backup.nodes]
+        paths = (each.path for each in map(topology.backup.store_of, keepers) if each.s3 is None)
+        exclude = (*store.exclude, *(path for path in paths if path.startswith(f"{store.paths[0]}/")))
+        readers = nodes if store.group else tuple(node for node in nodes if node not in keepers) or nodes
+        return store.model_copy(update={"nodes": readers, "exclude": exclude})
     return store.model_copy(update={"nodes": nodes})
 
 
@@ -78,3 +101,26 @@ def user_file_sets(topology: Topology) -> dict[str, FileSet]:
 def stores_by_name(topology: Topology) -> dict[str, DataStore]:
     """Return the services' stores that are backed up."""
     return {name: files for name, files in file_sets(topology).items() if isinstance(files, DataStore)}
+
+
+def shared_mount(topology: Topology, files: FileSet) -> tuple[str, str]:
+    """Return the file system that has all of a set's files, if its nodes share it or pass it on.
+
+    The result is the mount point and the Pacemaker group that moves it. Each is empty if there is none.
+    """
+    if isinstance(files, DataStore):
+        return (files.paths[0], files.group) if isinstance(files, Directory) and files.mounted else ("", "")
+    if owner := owning_group(topology, files):
+        return owner[1], owner[0]
+    for store in all_stores(topology):
+        if isinstance(store, Directory) and store.mounted and store.shared and {*files.nodes} <= {*store.nodes}:  # noqa: SIM102
+            if all(PurePosixPath(path).is_relative_to(store.paths[0]) for path in files.paths):
+                return store.paths[0], store.group
+    return "", ""
+
+
+def has_one_copy(topology: Topology, files: FileSet) -> bool:
+    """Return whether the backup from one of a set's nodes has all of its data."""
+    if isinstance(files, DataStore):
+        return not isinstance(files, Directory) or files.shared
+    return bool(shared_mount(topology, files)[0])

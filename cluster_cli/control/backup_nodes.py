@@ -19,10 +19,9 @@ BACKUP_PROGRAM = "python3 -B /usr/local/lib/cluster/backup"  # on backup nodes
 LIST_SECONDS = 120.0
 POLL_SECONDS, UNREACHABLE_SECONDS = 1.0, 120.0
 JOURNAL_TAIL = "journalctl --sync; journalctl -u {} --since @{} -o cat --no-pager | tail -n 100"
-WAIT_FOR_FETCH = (
-    "for i in $(seq 150); do [ $(systemctl show -P ActiveState cluster-backup@binlogs:{}.service) = activating ] "
-    "|| exit 0; sleep 0.1; done"
-)
+RETRY_SECONDS = 3.0
+RUNNING = ("activating", "reloading")
+LOCKED = "not started: another process holds the lock"
 Notify = Callable[[str, str], None]
 
 
@@ -101,7 +100,7 @@ def parse_reply(reply: ssh.CommandResult) -> dict[str, Any]:
 
 
 def run_unit(host: Host, verb: str, database: str, notify: Notify) -> dict[str, Any]:
-    """Start a job's systemd unit on a node, and wait until the job finishes.
+    """Run a job on a node, as a systemd unit. If a job that excludes it is running, say so and wait for that.
 
     The unit keeps running if the connection is lost. So if the node becomes unreachable, this function keeps
     trying to reach it for two minutes.
@@ -109,13 +108,40 @@ def run_unit(host: Host, verb: str, database: str, notify: Notify) -> dict[str, 
     Returns:
         A dictionary with `ok` (whether the job succeeded), `why` (the error) and `result` (the job's JSON output).
     """
-    unit = f"cluster-backup@{verb}:{database}.service"
-    start_time = ssh_run(
-        host, f"date +%s; systemctl reset-failed {unit}; systemctl start --no-block {unit}"
-    ).split()[0]
     notify(host.name, f"{verb} of {database}")
-    while (state := ssh_run(host, f"systemctl show -P ActiveState {unit}").strip()) in ("activating", "reloading"):
+    waiting = f"waiting for a running job of {database}"
+    unit = f"cluster-backup@{verb}:{database}.service"
+    if is_running(host, unit):  # it may have read the data before the caller's last change
+        notify(host.name, waiting)
+        wait_for_end(host, unit)
+    while (outcome := start_and_wait(host, unit))["why"].startswith(LOCKED):
+        notify(host.name, waiting)
+        time.sleep(RETRY_SECONDS)
+    return outcome
+
+
+def is_running(host: Host, unit: str) -> bool:
+    """Return whether a job's unit is running."""
+    return unit_state(host, unit) in RUNNING
+
+
+def unit_state(host: Host, unit: str) -> str:
+    """Return the state of a unit."""
+    return ssh_run(host, f"systemctl show -P ActiveState {unit}").strip()
+
+
+def wait_for_end(host: Host, unit: str) -> str:
+    """Wait until a job's unit has ended, and return its state."""
+    while (state := unit_state(host, unit)) in RUNNING:
         time.sleep(POLL_SECONDS)
+    return state
+
+
+def start_and_wait(host: Host, unit: str) -> dict[str, Any]:
+    """Start a job's unit, and return its outcome."""
+    command = f"date +%s; systemctl reset-failed {unit}; systemctl start --no-block {unit}"
+    start_time = ssh_run(host, command).split()[0]
+    state = wait_for_end(host, unit)
     return job_outcome(ssh_run(host, JOURNAL_TAIL.format(unit, start_time)).strip(), failed=state == "failed")
 
 
@@ -132,11 +158,7 @@ def job_outcome(journal: str, *, failed: bool) -> dict[str, Any]:
 
 
 def fetch_binlogs(host: Host, database: str) -> dict[str, Any]:
-    """Copy the latest binary logs to a backup node, and return a result like that of `run_unit`.
-
-    If the job that copies the binary logs is already running, wait for it to finish, and then run it again.
-    """
-    ssh_run(host, WAIT_FOR_FETCH.format(database))
+    """Copy the latest binary logs to a backup node, and return a result like that of `run_unit`."""
     return run_unit(host, "binlogs", database, lambda _node, _text: None)
 
 

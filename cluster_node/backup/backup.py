@@ -53,7 +53,10 @@ class Backup:
         until: For a mark, the time of the last download of binary logs before the mark.
         replaced: For a mark, whether the new history began with a new database that lacks the earlier data.
         plain: For the kind `cluster`, the SHA-256 of the files before encryption.
-        files: For the kind `files`, the name of the file set (a list of paths, or a service's snapshot).
+        files: For the kind `files`, the name of the file set or the store.
+        entries: For files or objects, how many a restore gives, with the directories; 0 if that is unknown.
+        size: For files or objects, how many bytes a restore gives; 0 if that is unknown.
+        left_out: For files or objects, a description of what is missing although the topology does not say so.
         proven: Whether a restore test of this backup succeeded.
         snapshot: The id of the restic snapshot that holds this backup.
         records: The ids of the records that add tags to that snapshot.
@@ -82,6 +85,9 @@ class Backup:
     replaced: bool = False
     plain: str = ""
     files: str = ""
+    entries: int = 0
+    size: int = 0
+    left_out: str = ""
     proven: bool = False
     snapshot: str = ""
     records: tuple[str, ...] = ()

@@ -6,6 +6,7 @@ continue each other (see histories.py).
 
 from collections.abc import Callable, Mapping
 from dataclasses import asdict
+from functools import partial
 from typing import Any
 
 from cluster_node.backup import (
@@ -27,6 +28,7 @@ from cluster_node.backup.histories import select_backups
 from cluster_node.backup.replaced import ReplacedError, is_replaced, restore_instructions
 from cluster_node.backup.repository import Repository
 from cluster_node.backup.settings import Database, Settings
+from cluster_node.backup_files.patterns import PREVIOUS, UNDONE
 from cluster_node.base.errors import RefusedError
 from cluster_node.mysql.source_selection import query_states
 
@@ -139,12 +141,15 @@ COMMANDS: dict[str, Command] = {
     "discard": restored_files.discard, "weigh": restored_files.describe, "find": statement_search.find,
     "mark": new_history.mark_restored, "files": snapshot_proof.fetch_and_test, "files-verify": file_sets.verify,
     "files-prove": snapshot_proof.run_restore_test,
+    "files-full": partial(snapshot_proof.fetch_and_test, full=True),
+    "files-before": partial(file_sets.set_aside, suffix=PREVIOUS), "files-forget": file_sets.forget_aside,
+    "files-undone": partial(file_sets.set_aside, suffix=UNDONE),
 }  # fmt: skip
 # The commands that download data from nodes. If the repository was moved here from another machine, these commands
 # are refused until the database or file set has been restored.
-DOWNLOAD_COMMANDS = ("full", "incremental", "binlogs", "prove", "files")
+DOWNLOAD_COMMANDS = ("full", "incremental", "binlogs", "prove", "files", "files-full")
 # Maps a command to the key under which results.py records the command's failure. `proof` means restore tests.
 RESULT_KINDS = {
     "full": "copies", "incremental": "copies", "binlogs": "binlogs", "prove": "proof", "files": "files",
-    "files-prove": "proof",
+    "files-full": "files", "files-prove": "proof",
 }  # fmt: skip

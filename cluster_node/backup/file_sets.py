@@ -1,38 +1,66 @@
-"""Back up file sets. A file set is either a list of paths, copied from each node, or a snapshot of a service.
+"""Back up file sets: the user's lists of paths, and the directories, objects and snapshots of services.
 
-A "copy" is one stored backup of a file set: either one node's files, or one snapshot.
+A "copy" is one stored backup of a file set, from one node.
 """
 
 import secrets
-import tarfile
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import IO, Any
 
-from cluster_node.backup import results
+from cluster_node.backup import file_copies, results
 from cluster_node.backup.backup import FILES, Backup, format_id_time
-from cluster_node.backup.cleanup import delete_selected, last_proven_copy
+from cluster_node.backup.cleanup import delete_selected
 from cluster_node.backup.histories import select_backups
 from cluster_node.backup.repository import Repository
 from cluster_node.backup.settings import FileSet, Settings, hold_lock
-from cluster_node.base.copy_source import COPY_TIMEOUT, STREAM_TIMEOUT, CopySource, SourceError
+from cluster_node.backup_files.patterns import PREVIOUS, UNDONE
+from cluster_node.base.copy_source import COPY_TIMEOUT, CopySource, SourceError
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.tar_members import DamagedArchiveError, archive
 
 
-def fetch(settings: Settings, file_set: FileSet, repository: Repository) -> dict[str, Any]:
-    """Copy the files of every node, or a service's snapshot. Raises RefusedError if the copy fails."""
+def fetch(settings: Settings, file_set: FileSet, repository: Repository, *, full: bool = False) -> dict[str, Any]:
+    """Copy the files of every node, or a service's data. Raises RefusedError if the copy fails."""
     name = file_set["name"]
     with hold_lock(f"files-{name}", wait=False):
-        _, others = repository.snapshots()
+        backups, others = repository.snapshots()
         repository.forget([snapshot for snapshot, tags in others if f"files:{name}" in tags])
-        copies = (copy_from_any if has_one_copy(file_set) else copy_all)(settings, file_set, repository)
+        earlier = list_copies(backups, name)
+        if full:
+            file_copies.forget_versions(earlier)
+        copies = copy_nodes(settings, file_set, repository, name, earlier)
         totals = {key: sum(getattr(copy, key) for copy in copies) for key in ("bytes", "stored", "seconds")}
         slowest = results.summarize_backup(max(copies, key=lambda copy: copy.seconds))
         results.update(name, FILES, good={**slowest, **totals}, bad=None)
         expired = delete_selected(repository, lambda: select_expired(settings, file_set, repository))
+        refuse_left_out(copies)
         summaries = [results.summarize_backup(copy) for copy in copies]
         return {"ids": [copy.id for copy in copies], "copies": summaries, **totals, "gone": expired}
+
+
+def refuse_left_out(copies: Sequence[Backup]) -> None:
+    """Raise RefusedError if a copy lacks something, such as a file system that is mounted below its paths."""
+    for copy in copies:
+        if copy.left_out:
+            raise RefusedError(f"{copy.id} was stored, but without {copy.left_out}")
+
+
+def set_aside(settings: Settings, file_set: FileSet, repository: Repository, suffix: str) -> dict[str, Any]:
+    """Copy objects before a restore or an undo replaces them. The copy has the set's name with a suffix."""
+    name = file_set["name"]
+    with hold_lock(f"files-{name}", wait=False):
+        earlier = list_copies(repository.snapshots()[0], name)
+        [copy] = copy_nodes(settings, file_set, repository, name + suffix, earlier)
+    return results.summarize_backup(copy)
+
+
+def forget_aside(_settings: Settings, file_set: FileSet, repository: Repository) -> dict[str, Any]:
+    """Delete the copies that `set_aside` made."""
+    names = [file_set["name"] + suffix for suffix in (PREVIOUS, UNDONE)]
+    deleted = repository.delete(lambda: [copy for copy in repository.snapshots()[0] if copy.files in names])
+    return {"gone": [copy.id for copy in deleted]}
 
 
 def is_snapshot(file_set: FileSet) -> bool:
@@ -41,48 +69,58 @@ def is_snapshot(file_set: FileSet) -> bool:
 
 
 def has_one_copy(file_set: FileSet) -> bool:
-    """Return whether one node's copy is the whole backup: a snapshot, or files that move between the nodes."""
+    """Return whether one node's copy is the whole backup, because the nodes share the data or pass it on."""
     return is_snapshot(file_set) or bool(file_set.get("moves"))
 
 
-def copy_all(settings: Settings, file_set: FileSet, repository: Repository) -> list[Backup]:
-    """Copy the files of every node. If some nodes fail, keep the successful copies and raise RefusedError."""
-    copies, errors = [], []
+def copy_nodes(
+    settings: Settings, file_set: FileSet, repository: Repository, name: str, earlier: Sequence[Backup]
+) -> list[Backup]:
+    """Copy from every node, or from the first that can send the data if one copy is enough.
+
+    If a copy is missing at the end, keep the others and raise RefusedError.
+    """
+    copies, errors, one_copy = [], [], has_one_copy(file_set)
     for node in file_set["nodes"]:
+        bases = [copy for copy in earlier if one_copy or copy.node == node["name"]]
         try:
-            copies.append(copy_from(settings, file_set, repository, node))
+            copies.append(copy_from(source_on(settings, node), file_set, repository, name, bases))
         except RefusedError as error:
             errors.append(str(error))
+        if copies and one_copy:
+            return copies
     if errors:
         raise RefusedError("; ".join(errors))
     return copies
 
 
-def copy_from_any(settings: Settings, file_set: FileSet, repository: Repository) -> list[Backup]:
-    """Copy from the first node that can send the data. If all nodes fail, raise RefusedError."""
-    errors = []
-    for node in file_set["nodes"]:
-        try:
-            return [copy_from(settings, file_set, repository, node)]
-        except RefusedError as error:
-            errors.append(str(error))
-    raise RefusedError("; ".join(errors))
+def source_on(settings: Settings, node: dict[str, str]) -> CopySource:
+    """Return the client for a node's files."""
+    return CopySource({**settings, "port": settings["files_port"]}, node)
 
 
-def copy_from(settings: Settings, file_set: FileSet, repository: Repository, node: dict[str, str]) -> Backup:
-    """Copy the files of one node. An interrupted copy is retried once."""
-    name, run_id, started = file_set["name"], secrets.token_hex(8), time.time()
+def copy_from(
+    source: CopySource, file_set: FileSet, repository: Repository, name: str, earlier: Sequence[Backup]
+) -> Backup:
+    """Copy from one node, under this name. An interrupted copy is retried once."""
+    started = time.time()
     backup = Backup(
-        id=f"{name}-{format_id_time(started)}-{node['name']}", database="", kind=FILES, at=round(started, 3),
-        node=node["name"], engine="", files=name,
+        id=f"{name}-{format_id_time(started)}-{source.name}", database="", kind=FILES, at=round(started, 3),
+        node=source.name, engine="", files=name,
     )  # fmt: skip
-    source = CopySource({**settings, "port": settings["files_port"]}, node)
-    timeout = COPY_TIMEOUT if is_snapshot(file_set) else STREAM_TIMEOUT  # writing a snapshot delays the reply
-    stream = source.stream("/files", timeout, set=name)
+
+    def attempt() -> Backup:
+        if not is_snapshot(file_set):
+            return file_copies.fetch(source, repository, backup, earlier)
+        chunks = source.stream("/files", COPY_TIMEOUT, set=name)  # writing a snapshot delays the reply
+        return repository.put(backup, chunks or (), secrets.token_hex(8))
+
     try:
-        backup = repository.put(backup, stream or (), run_id)
-    except SourceError:
-        backup = repository.put(backup, source.stream("/files", timeout, set=name) or (), run_id)
+        backup = attempt()
+    except SourceError as error:
+        if error.code:  # the node has refused
+            raise
+        backup = attempt()
     backup = replace(backup, seconds=round(time.time() - started, 3))
     repository.commit(backup)
     return backup
@@ -91,8 +129,8 @@ def copy_from(settings: Settings, file_set: FileSet, repository: Repository, nod
 def select_expired(settings: Settings, file_set: FileSet, repository: Repository) -> list[Backup]:
     """Return the copies that the retention policy does not keep.
 
-    If the files are copied from each node, the policy applies to each node separately. The snapshot that last
-    passed a restore test is kept until another snapshot passes.
+    If the files are copied from each node, the policy applies to each node separately. The copies that last
+    passed a restore test are kept until others pass. A full copy is kept while another builds on it.
     """
     backups, _ = repository.snapshots()
     name, expired = file_set["name"], list[Backup]()
@@ -100,8 +138,10 @@ def select_expired(settings: Settings, file_set: FileSet, repository: Repository
         tags = [f"files:{name}", *([f"node:{node}"] if node else []), f"kind:{FILES}"]
         kept_snapshots = repository.snapshots_to_keep(tags, settings["keep"])
         expired += [copy for copy in list_copies(backups, name, node) if kept_snapshots.isdisjoint(copy.snapshots)]
-    proven_ids = last_proven_copy(name)
-    return [copy for copy in expired if copy.id not in proven_ids]
+    last_test = results.read()["databases"].get(name, {}).get("proof", {}).get("good") or {}
+    expired_ids = {copy.id for copy in expired} - {*last_test.get("chain", ())}
+    expired_ids -= {backup.base for backup in backups if backup.id not in expired_ids}
+    return [copy for copy in expired if copy.id in expired_ids]
 
 
 def list_copies(backups: Iterable[Backup], name: str, node: str = "") -> list[Backup]:
@@ -120,9 +160,9 @@ def find_copy(backups: Iterable[Backup], name: str, id_or_node: str) -> Backup:
 def send(repository: Repository, name: str, id_or_node: str, target: IO[bytes]) -> None:
     """Write a copy as a tar archive to `target`. `id_or_node` is the copy's id or a node's name."""
     backups, _ = repository.snapshots()
-    with repository.open_backup(find_copy(backups, name, id_or_node)) as stream:
-        while chunk := stream.read():
-            target.write(chunk)
+    chain = file_copies.chain(backups, find_copy(backups, name, id_or_node))
+    with file_copies.opened(repository, chain) as members:
+        target.writelines(archive(members))
     target.flush()
 
 
@@ -141,17 +181,8 @@ def verify(_settings: Settings, file_set: FileSet, repository: Repository) -> di
     counts = {}
     for copy in last_copies(backups, file_set):
         try:
-            with repository.open_backup(copy) as stream, stream.tar() as tar:
-                counts[copy.node] = count_members(tar)
-        except tarfile.TarError as error:
+            with file_copies.opened(repository, file_copies.chain(backups, copy)) as members:
+                counts[copy.node] = sum(1 for _ in members)
+        except DamagedArchiveError as error:
             raise RefusedError(f"{copy.id} cannot be unpacked: {error}") from error
     return {"files": counts}
-
-
-def count_members(tar: tarfile.TarFile) -> int:
-    """Return the number of files in an archive. The memory that this needs does not grow with that number."""
-    count = 0
-    while tar.next():
-        count += 1
-        tar.members.clear()  # type: ignore[attr-defined]  # tarfile keeps every member, even of a stream
-    return count

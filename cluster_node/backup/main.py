@@ -13,8 +13,11 @@
   find DATABASE                   search binary logs for statements, as specified in requests/DATABASE-find.json
   mark DATABASE < RESTORE         record that the database was restored, and begin a new series of backups
   files SET                       back up the nodes' files, or back up and test a service's snapshot
+  files-full SET                  the same, but read all files instead of the changed ones
+  files-before|files-undone SET   back up objects before a restore, or before it is undone
+  files-forget SET                delete the backups that these two commands made
   files-verify SET                read the last backup of every node's files
-  files-prove SET                 test the last snapshot of a service
+  files-prove SET                 run a restore test of the last backup
   files-give SET NODE|ID          write a node's last backup, or the backup with this id, as a tar archive
   own < FILES                     store the encrypted files of the control machine, if they changed
   own-give [ID]                   print a stored version of the control machine's files

@@ -281,6 +281,6 @@ def file_name(backup: Backup) -> str:
     if backup.kind == CLUSTER:
         return "cluster.vault"
     if backup.kind == FILES:
-        return f"{backup.files}.files.tar"
+        return f"{backup.files}.{'changes' if backup.base else 'files'}.tar"
     suffix = {BINLOGS: "tar", RESTORED: "txt"}.get(backup.kind) or SUFFIXES[backup.engine]
     return f"{backup.database}.{backup.kind}.{suffix}"

@@ -1,36 +1,39 @@
-"""Send this node's files and service snapshots to backup nodes.
+"""Send this node's files, objects and service snapshots to backup nodes.
 
-GET /files?set=NAME returns a tar archive of the paths that the topology lists under NAME. If NAME stands for a
-service's snapshot, the archive contains a new snapshot instead. If the archive is incomplete, the response ends
-without its final chunk, so that the client can detect the failure.
+/files?set=NAME&run=ID returns a tar archive of what the topology lists under NAME. If the archive is incomplete,
+the response ends without its final chunk, so that the client can detect the failure. The request can have a JSON
+document with one of these keys:
 
-This program changes nothing and has no access to the backup repository.
+  since   the versions of a full backup; the archive then has only the changes (see base/changes.py)
+  only    the names of the entries to send
+
+/sent?run=ID then returns, once, what was sent or why the archive is incomplete.
+
+This program changes no data and has no access to the backup repository.
 """
 
 import os
-import subprocess
 import sys
-from collections.abc import Container, Iterator, Mapping, Sequence
-from tempfile import TemporaryDirectory, TemporaryFile
+from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, contextmanager
+from tempfile import TemporaryDirectory
+from threading import Lock
+from typing import Any
 
-from cluster_node.backup_files import patterns, prometheus
-from cluster_node.base import snapshots
+from cluster_node.backup_files import mount_table, patterns
+from cluster_node.backup_files.trees import TEMP_DIR, Files, Tree, listed_objects, tar_members
+from cluster_node.base import changes, snapshots
+from cluster_node.base.commands import run
 from cluster_node.base.copy_server import RequestHandler, serve
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.mounts import is_mount_point
+from cluster_node.base.tar_members import Member, archive, tree_order
 
 SETTINGS_FILE = "/etc/cluster/backup-files.json"
-TEMP_DIR = "/var/tmp"  # private to this service; systemd deletes it when the service stops
-CHUNK_SIZE = 1 << 20
-# With these options, the same files always give the same archive. Owners are stored as numbers, because another
-# node may not know their names.
-TAR_COMMAND = [
-    "tar", "--create", "--format=posix",
-    "--pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime",
-    "--sort=name", "--one-file-system", "--numeric-owner", "--xattrs", "--acls", "--sparse",
-    "--warning=no-file-changed", "--warning=no-file-removed",
-    "--warning=no-file-ignored", "--file=-",
-]  # fmt: skip
-TAR_OK_CODES = (0, 1)  # exit codes of tar; 1 means that a file changed while it was read, which is normal here
+OUTSIDE_SANDBOX = ("systemd-run", "--quiet", "--wait", "--pipe", "--collect", "--", "sh", "-c")
+Document = dict[str, Any]
+view_locks: dict[str, Lock] = {}
+reports: dict[str, Document] = {}
 
 
 class FilesHandler(RequestHandler):
@@ -39,107 +42,98 @@ class FilesHandler(RequestHandler):
     server_version = "backup-files"
 
     def respond(self, path: str, parameters: Mapping[str, str]) -> None:
-        """Send the files of a set, or a snapshot."""
-        name = parameters.get("set", "")
-        paths = self.settings["sets"].get(name)
-        if path != "/files" or paths is None:
-            self.send_json(404, {"why": "this node has no file set with that name"})
-        elif (mount := self.settings.get("mounts", {}).get(name)) and not os.path.ismount(mount):
-            self.send_json(409, {"why": f"{mount} is not mounted here"})
-        elif name in self.settings["programs"]:
-            self.send_snapshot(self.settings["programs"][name])
+        """Send the files of a set, a snapshot, or the report on an earlier request."""
+        name, run_id, request = parameters.get("set", ""), parameters.get("run", ""), self.read_body()
+        if path == "/sent" and run_id in reports:
+            self.send_json(200, reports.pop(run_id))
+        elif path == "/files" and name in self.settings["sets"]:
+            self.send_set(name, request, run_id)
         else:
-            self.send_files(paths, self.settings.get("excludes", {}).get(name, ()))
+            why = "has no file set with that name" if path == "/files" else "does not know this backup"
+            self.send_json(404, {"why": f"this node {why}"})
 
-    def send_files(self, entries: Sequence[str], excludes: Sequence[str]) -> None:
-        """Send the files that a set's paths and patterns select."""
+    def send_set(self, name: str, request: Document, run_id: str) -> None:
+        """Send an archive, and keep the report on it."""
+        report: Document = {}
         try:
-            paths = select_paths(entries, excludes)
-        except (OSError, RefusedError) as error:
-            self.send_json(409, {"why": str(error)})
-            return
-        self.send_tar(paths, excludes=excludes)
+            with ExitStack() as stack:
+                chunks = archive(selected_members(stack, self.settings, name, request, report))
 
-    def send_snapshot(self, program: str) -> None:
-        """Run a service's snapshot program, and send the snapshot that it writes."""
-        with TemporaryDirectory(dir=TEMP_DIR) as folder:
-            try:
-                snapshots.run(program, "write", folder)
-            except RefusedError as error:
+                def finish() -> bool:
+                    stack.close()
+                    reports.update({run_id: report} if run_id else {})
+                    return True
+
+                self.send_stream(chunks, finish)
+        except (OSError, RefusedError) as error:
+            if not self.has_responded:
                 self.send_json(409, {"why": str(error)})
                 return
-            self.send_tar([f"{folder}/{name}" for name in os.listdir(folder)], folder)
-
-    def send_tar(self, paths: Sequence[str], folder: str = "/", excludes: Sequence[str] = ()) -> None:
-        """Send a tar archive of the paths. The names in the archive are relative to `folder`."""
-        with TarProcess(paths, folder, excludes) as tar:
-            self.send_stream(tar.chunks(), tar.is_complete)
+            print(f"{name}: {error}", file=sys.stderr)
+            reports.update({run_id: {"why": str(error)}} if run_id else {})
 
 
-def select_paths(entries: Sequence[str], excludes: Sequence[str]) -> list[str]:
-    """Return the paths to archive. Raises RefusedError if one of a set's paths or patterns selects nothing."""
-    selected: dict[str, None] = {}
-    for entry in entries:
-        found = patterns.expand(entry)
-        if not found:
-            raise RefusedError(f"{entry} {'matches nothing' if patterns.is_pattern(entry) else 'does not exist'}")
-        included = [path for path in found if not patterns.is_excluded(path, excludes)]
-        if not included:
-            raise RefusedError(f"`exclude` leaves nothing of {entry}")
-        selected |= dict.fromkeys(included)
-    return [path for path in selected if not is_covered(path, selected)]
+def selected_members(
+    stack: ExitStack, settings: Mapping[str, Any], name: str, request: Document, report: Document
+) -> Iterator[Member]:
+    """Return the members of a set's archive, which can be read until `stack` is closed. Raises RefusedError."""
+    if program := settings["programs"].get(name):
+        folder = stack.enter_context(TemporaryDirectory(dir=TEMP_DIR))
+        snapshots.run(program, "write", folder)
+        return tar_members(["--sort=name", f"--directory={folder}"], sorted(os.listdir(folder)))
+    if source := settings["objects"].get(name):
+        objects, known = stack.enter_context(listed_objects(**source)), request.get("since", {})
+        damaged = [name for name, entry in objects.entries.items() if entry.damaged and name not in known]
+        report["left_out"] = f"damaged objects: {', '.join(damaged)}" if damaged else ""
+        return wanted_members(objects, request, report)
+    mount, excludes = settings["mounts"].get(name), settings["excludes"].get(name, ())
+    refuse_unmounted(mount)
+    paths = patterns.select_paths(settings["sets"][name], excludes)
+    view = None if "only" in request else settings["views"].get(name)
+    files = Files(paths, excludes, stack.enter_context(opened_view(name, view)) if view else "")
+    selected = wanted_members(files, request, report)
+    stack.callback(refuse_unmounted, mount)  # otherwise, all files that were not yet read would count as deleted
+    mounts = mount_table.mounts_below(paths[0]) if view else files.mounts
+    covered = [*settings["other_mounts"], *(path for paths in settings["sets"].values() for path in paths)]
+    if missing := ", ".join(mount_table.uncovered(mounts, excludes, covered)):
+        report["left_out"] = f"what is mounted at {missing}; add that to `exclude`, or to `backup.files`"
+    return selected
 
 
-def is_covered(path: str, selected: Container[str]) -> bool:
-    """Return whether a path is inside a selected directory.
-
-    Raises RefusedError if a link or a mount lies between them, because the two could not be restored together.
-    """
-    outer = next((parent for parent in patterns.parents(path) if parent in selected), None)
-    if outer is None:
-        return False
-    between = [parent for parent in patterns.parents(path) if len(parent) >= len(outer)]
-    if any(map(os.path.islink, between)) or os.lstat(path).st_dev != os.lstat(outer).st_dev:
-        raise RefusedError(f"{path} is inside {outer}, behind a link or a mount; put it into another file set")
-    return True
+def refuse_unmounted(mount: str | None) -> None:
+    """Raise RefusedError if a set needs a file system that is not mounted, or that has failed."""
+    if mount and not is_mount_point(mount):
+        raise RefusedError(f"{mount} is not mounted here")
 
 
-class TarProcess:
-    """A tar process that archives the given paths. It is killed at the end of the `with` block."""
+@contextmanager
+def opened_view(name: str, view: Mapping[str, str]) -> Iterator[str]:
+    """Make the system's snapshot of a directory, yield its path, and remove it."""
+    with view_locks.setdefault(name, Lock()):
+        run(*OUTSIDE_SANDBOX, view["remove"].replace("$", "$$"))
+        try:
+            run(*OUTSIDE_SANDBOX, view["create"].replace("$", "$$"))
+            yield view["path"]
+        finally:
+            run(*OUTSIDE_SANDBOX, view["remove"].replace("$", "$$"))
 
-    def __init__(self, paths: Sequence[str], folder: str = "/", excludes: Sequence[str] = ()) -> None:
-        self.paths, self.folder, self.excludes = paths, folder, excludes
 
-    def __enter__(self) -> "TarProcess":
-        self.compaction_state = prometheus.compaction_state(self.paths)
-        options = [*patterns.tar_options(self.excludes), f"--directory={self.folder}", "--null", "--files-from=-"]
-        with TemporaryFile(dir=TEMP_DIR) as names:  # a pattern can match more paths than a command line holds
-            names.writelines(os.fsencode(os.path.relpath(path, self.folder)) + b"\0" for path in self.paths)
-            names.seek(0)
-            self.process = subprocess.Popen([*TAR_COMMAND, *options], stdin=names, stdout=subprocess.PIPE)
-        assert self.process.stdout
-        self.output = self.process.stdout
-        return self
+def wanted_members(tree: Tree, request: Document, report: Document) -> Iterator[Member]:
+    """List a tree, and return the members that a request asks for. `report` is complete after the last one."""
+    versions, known = tree.versions(), request.get("since", {})
+    names = [name for name in request.get("only", versions) if versions.get(name) not in (None, known.get(name))]
+    kept = known.keys() & versions.keys()
 
-    def __exit__(self, *_: object) -> None:
-        self.process.kill()
-        self.process.wait()
-        self.output.close()
+    def send() -> Iterator[Member]:
+        sent = {}
+        if "since" in request:
+            yield changes.deletions(sorted(known.keys() - kept))
+        for member in tree.members(sorted(names, key=tree_order)):
+            sent[member.name] = versions[member.name]
+            yield member
+        report.update(entries=len(kept | sent.keys()), size=tree.size, versions={} if "since" in request else sent)
 
-    def chunks(self) -> Iterator[bytes]:
-        """Return the archive as an iterator of chunks."""
-        return iter(lambda: self.output.read(CHUNK_SIZE), b"")
-
-    def is_complete(self) -> bool:
-        """Return whether the archive contains all files. If it does not, log the reason."""
-        paths = " ".join(self.paths)
-        if (code := self.process.wait()) not in TAR_OK_CODES:
-            print(f"tar of {paths} exited with code {code}", file=sys.stderr)
-            return False
-        if prometheus.compaction_state(self.paths) != self.compaction_state:
-            print(f"Prometheus compacted a database in {paths} while it was read", file=sys.stderr)
-            return False
-        return True
+    return send()
 
 
 def main() -> None:

@@ -4,14 +4,18 @@
 """
 
 import os
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
+
+from cluster_node.base.errors import RefusedError
 
 # A restore keeps files next to the restored path, with these suffixes.
 INCOMING, PREVIOUS, UNDONE = ".restored-coming", ".before-restore", ".restored-undone"
 DELETED = ".deleted"  # added to the name of files that are being deleted
 RESTORE_SUFFIXES = (INCOMING, PREVIOUS, UNDONE, PREVIOUS + DELETED, UNDONE + DELETED)
+# If a directory cannot be renamed, a restore keeps files in its subdirectory of this name.
+WORK_FOLDER = ".cluster-restore"
 
 
 def is_pattern(path: str) -> bool:
@@ -45,7 +49,8 @@ def matching_names(folder: str, part: str, suffix: str) -> list[str]:
         names = [name.removesuffix(suffix) for name in os.listdir(folder) if name.endswith(suffix)]
     except (FileNotFoundError, NotADirectoryError):
         return []
-    return sorted(name for name in names if name and matches(name, part) and not name.endswith(RESTORE_SUFFIXES))
+    kept_aside = (*RESTORE_SUFFIXES, WORK_FOLDER)
+    return sorted(name for name in names if name and matches(name, part) and not name.endswith(kept_aside))
 
 
 def matches(name: str, part: str) -> bool:
@@ -72,9 +77,29 @@ def is_excluded(path: str, excludes: Sequence[str]) -> bool:
     return False
 
 
-def tar_options(excludes: Sequence[str]) -> Iterator[str]:
-    """Yield the options with which tar leaves out the paths for which `is_excluded` is true."""
-    for exclude in excludes:
-        yield from ("--wildcards", "--no-wildcards-match-slash")
-        yield "--anchored" if exclude[0] == "/" else "--no-anchored"
-        yield f"--exclude={exclude.removeprefix('/')}"
+def select_paths(entries: Sequence[str], excludes: Sequence[str]) -> list[str]:
+    """Return the paths to archive. Raises RefusedError if one of a set's paths or patterns selects nothing."""
+    selected: dict[str, None] = {}
+    for entry in entries:
+        found = expand(entry)
+        if not found:
+            raise RefusedError(f"{entry} {'matches nothing' if is_pattern(entry) else 'does not exist'}")
+        included = [path for path in found if not is_excluded(path, excludes)]
+        if not included:
+            raise RefusedError(f"`exclude` leaves nothing of {entry}")
+        selected |= dict.fromkeys(included)
+    return [path for path in selected if not is_covered(path, selected)]
+
+
+def is_covered(path: str, selected: Container[str]) -> bool:
+    """Return whether a path is inside a selected directory.
+
+    Raises RefusedError if a link or a mount lies between them, because the two could not be restored together.
+    """
+    outer = next((parent for parent in parents(path) if parent in selected), None)
+    if outer is None:
+        return False
+    between = [parent for parent in parents(path) if len(parent) >= len(outer)]
+    if any(map(os.path.islink, between)) or os.lstat(path).st_dev != os.lstat(outer).st_dev:
+        raise RefusedError(f"{path} is inside {outer}, behind a link or a mount; put it into another file set")
+    return True

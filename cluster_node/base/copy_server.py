@@ -49,6 +49,15 @@ class RequestHandler(BaseHTTPRequestHandler):
             traceback.print_exc()  # without a response, the client would report that this node does not answer
             self.send_json(500, {"why": f"unexpected error: {type(error).__name__}: {error}"})
 
+    def do_POST(self) -> None:
+        """Serve a request that has a body, which `respond` reads with `read_body`."""
+        self.close_connection = True
+        self.do_GET()
+
+    def read_body(self) -> Any:
+        """Return the request's JSON document, or an empty one if it has no body."""
+        return json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or b"{}")
+
     def end_headers(self) -> None:
         """Send the headers. After that, no error can be sent instead."""
         self.has_responded = True

@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import socket
 import ssl
 import time
 import urllib.parse
@@ -13,6 +14,7 @@ from cluster_node.base.errors import RefusedError
 # The time limits are long because a copy can be slow: it gets only the CPU time that the sending node's services
 # do not need.
 RESPONSE_TIMEOUT, STREAM_TIMEOUT, COPY_TIMEOUT = 30.0, 600.0, 6 * 3600.0
+KEEPALIVE_SECONDS = 15
 CHUNK_SIZE = 1 << 20
 STATUS_BUSY, RETRY_SECONDS = 409, 3.0  # HTTP status 409 means that the node is sending a copy to another client
 
@@ -55,6 +57,10 @@ class CopySource:
         response = self.request(path, seconds, parameters)
         return None if response.getheader("Content-Type") == "application/json" else self.chunks(response)
 
+    def post(self, path: str, document: Mapping[str, Any], **parameters: object) -> Iterator[memoryview]:
+        """Send a JSON document, and return the chunks of the reply, which may take hours. Raises SourceError."""
+        return self.chunks(self.request(path, COPY_TIMEOUT, parameters, json.dumps(document).encode()))
+
     def copy(self, **parameters: object) -> Iterator[memoryview]:
         """Return the chunks of a copy of the database. If the node is sending another copy, wait for it."""
         deadline = time.monotonic() + COPY_TIMEOUT
@@ -82,13 +88,17 @@ class CopySource:
         except (OSError, http.client.HTTPException) as error:
             raise SourceError(f"the stream from {self.name} was interrupted: {error}") from error
 
-    def request(self, path: str, seconds: float, parameters: Mapping[str, object]) -> http.client.HTTPResponse:
-        """Send a GET request, and return the response. Raises SourceError unless the request succeeds."""
+    def request(
+        self, path: str, seconds: float, parameters: Mapping[str, object], body: bytes | None = None
+    ) -> http.client.HTTPResponse:
+        """Send a request, and return the response. Raises SourceError unless the request succeeds."""
         connection = http.client.HTTPSConnection(
             self.address, self.settings["port"], timeout=seconds, context=tls_context(self.settings)
         )
         try:
-            connection.request("GET", f"{path}?{urllib.parse.urlencode(parameters)}")
+            connection.request("POST" if body else "GET", f"{path}?{urllib.parse.urlencode(parameters)}", body)
+            if body:
+                notice_dead_peer(connection.sock)
             response = connection.getresponse()
             if response.status != http.HTTPStatus.OK:
                 reason = json.loads(response.read() or b"{}").get("why", response.reason)
@@ -96,6 +106,13 @@ class CopySource:
         except (OSError, ValueError, http.client.HTTPException) as error:
             raise SourceError(f"{self.name} does not answer: {error}") from error
         return response
+
+
+def notice_dead_peer(connection: socket.socket) -> None:
+    """Let a connection fail within minutes if the other node is gone, however long its time limit is."""
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    for option in (socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL):
+        connection.setsockopt(socket.IPPROTO_TCP, option, KEEPALIVE_SECONDS)
 
 
 def tls_context(settings: Mapping[str, Any]) -> ssl.SSLContext:

@@ -1,4 +1,4 @@
-"""What a service implements so that its objects are backed up (see `Objects` in cluster_cli/contract/stores.py)."""
+"""What a service implements so that its objects are backed up (see cluster_cli/contract/stores.py)."""
 
 from collections.abc import Iterable, Mapping
 from typing import IO, NamedTuple, Protocol
@@ -13,6 +13,8 @@ class Entry(NamedTuple):
         version: Any text that changes if the content or the metadata changes, such as an ETag and a time.
         modified: The time of the last change of the content, in seconds since 1970.
         metadata: What a restore needs besides the content, such as the content type or the owner.
+        damaged: Whether the content is lost, although the entry is listed. A backup does not read it, and a
+            restore writes it again.
     """
 
     name: str
@@ -21,10 +23,14 @@ class Entry(NamedTuple):
     modified: float
     is_directory: bool = False
     metadata: Mapping[str, str] = {}
+    damaged: bool = False
 
 
 class ObjectStore(Protocol):
-    """A tree of objects. A method that fails raises RefusedError or OSError. Several threads call `read`."""
+    """A tree of objects. A method that fails raises RefusedError or OSError. Several threads call `read`.
+
+    A process has one store, and calls `entries` before any other method. It ends by SystemExit if it is stopped.
+    """
 
     def entries(self) -> Iterable[Entry]:
         """Return all entries, in any order. The metadata of an object can be left to `read`."""

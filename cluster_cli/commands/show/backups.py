@@ -106,7 +106,7 @@ def node_tables(node: str, entry: Document) -> Iterator[Columns | Text]:
 def files_table(backups: list[Document]) -> Columns:
     """Return a table with a row for each backup of files or of a service.
 
-    Only service backups have a restore test. If no backup passed a restore test, the column "tested" is omitted.
+    If no backup passed a restore test, the column "tested" is omitted.
     """
     width = None if any(backup["proven"] for backup in backups) else -1
     return Columns([row[:width] for row in (header_row(*HEADER), *map(backup_row, backups))])
@@ -195,7 +195,7 @@ def status_lines(rows: Backups) -> Iterator[Text]:
                 )
                 yield Text(f"topology and secrets on {node}: {summary}")
                 continue
-            kinds = [kind for kind in (*DATABASE_KINDS, *FILE_KINDS) if kind in states]
+            kinds = [kind for kind in (DATABASE_KINDS if "copies" in states else FILE_KINDS) if kind in states]
             ages = [(kind, states[kind]["age_seconds"], states[kind]["failed"]) for kind in kinds]
             parts = [
                 f"{LABELS[kind]} {'never' if age is None else short_duration(age) + ' ago'}"

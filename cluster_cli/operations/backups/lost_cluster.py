@@ -6,7 +6,7 @@ from pathlib import Path
 
 from cluster_cli.base.caller import ask_secret, tell
 from cluster_cli.base.events import Detail, RunSummary
-from cluster_cli.contract.snapshots import snapshots_by_name
+from cluster_cli.contract.backed_up import stores_by_name
 from cluster_cli.control.database.sites import new_sites
 from cluster_cli.operations.backups import rebuild, recovery_sheet, s3
 from cluster_cli.operations.existing import data_machines
@@ -50,7 +50,7 @@ def rebuild_cluster(cluster: Path, request: RebuildRequest) -> RunSummary:
     stages = stages_for(set(workspace.render().groups()), (), workspace.stages)
     planned_stages = planned_stage_names(stages, lab=workspace.topology.traits.creates_nodes, verifying=False)
     planned_stages.insert(planned_stages.index(CONTACT) + 1, rebuild.STAGE)
-    unfinished = [row.finished_by for row in snapshots_by_name(workspace.topology).values() if row.finished_by]
+    unfinished = [row.finished_by for row in stores_by_name(workspace.topology).values() if row.finished_by]
     with record_run(workspace, "up", planned_stages, arguments={"restore_from": store}, detail=detail) as run:
         outcome = up(
             run,

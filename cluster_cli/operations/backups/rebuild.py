@@ -17,7 +17,7 @@ from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.base.files import replace as write
-from cluster_cli.contract.backed_up import file_sets
+from cluster_cli.contract.backed_up import file_sets, stores_by_name
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.secret_names import backup_repository
 from cluster_cli.control.backup_nodes import backup_nodes, list_backups
@@ -424,9 +424,17 @@ def restore_file_set(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[
     if not any(row["kind"] == "files" and row["files"] == name for row in rows):
         resume_backups(rebuilt, name)
         return "were never backed up"
+    store = stores_by_name(rebuilt.workspace.topology).get(name)
+    if store and not store.in_rebuild:
+        resume_backups(rebuilt, name)
+        return "is not needed for a rebuild, and was not restored"
     request = RestoreRequest(name, node=rebuilt.store.node, yes=True)
-    filesets.restore_in_place(rebuilt.workspace, name, request, absent=True)
+    result = filesets.restore_in_place(rebuilt.workspace, name, request, absent=True).result
     resume_backups(rebuilt, name)
+    if store and result["nodes"]:
+        return f"was restored from {', '.join(dict.fromkeys(result['copies'].values()))}"
+    if store:
+        return f"has data, and was not changed; to replace it: cluster restore {name} --to cluster"
     return f"were restored where they were missing; existing files were not changed, see: cluster backups {name}"
 
 

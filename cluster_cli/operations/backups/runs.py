@@ -10,7 +10,6 @@ from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.snapshots import snapshots_by_name
 from cluster_cli.control.backup_nodes import backup_nodes, resolve_selection, run_unit
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import own_files
@@ -22,8 +21,9 @@ TITLES = {
     "full": "Make full backups",
     "incremental": "Make incremental backups",
     "verify": "Read and verify the repository",
-    "prove": "Restore the newest backups, and compare every row",
+    "prove": "Restore the newest backups, and compare them",
 }
+FILE_STEPS = {"full": "files-full", "incremental": "files", "verify": "files-verify"}
 
 
 @dataclass(frozen=True)
@@ -55,12 +55,9 @@ def run_all(workspace: Workspace, verb: str, database: str | None, steps: Sequen
             with run.stage(step, TITLES[step]):
                 results = run_step(run, step, step, selected.databases)
                 if step == "prove":
-                    services = snapshots_by_name(workspace.topology)
-                    results += run_step(
-                        run, step, "files-prove", [name for name in selected.sets if name in services]
-                    )
+                    results += run_step(run, step, "files-prove", selected.sets)
                 else:
-                    results += run_step(run, step, "files-verify" if step == "verify" else "files", selected.sets)
+                    results += run_step(run, step, FILE_STEPS[step], selected.sets)
                     results += own_files.results_by_node(run, hosts, step) if selected.own_files else []
                 rows += results
                 raise_on_failure(workspace, results)

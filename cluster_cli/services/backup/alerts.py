@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Iterator, Mapping
 
 from cluster_cli.contract.alerts import Alert, urgent_seconds
-from cluster_cli.contract.snapshots import snapshots_by_name
 from cluster_cli.topology.backup import OWN_FILES, Backup
 from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of
 from cluster_cli.topology.fields import SECOND
@@ -33,7 +32,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
 def database_alerts(topology: Topology, backup: Backup, for_seconds: int) -> Iterator[Alert]:
     """Yield the alerts about backups of databases, and about restore tests of databases and services."""
     databases = {name: backup_nodes_of(topology, name) for name in backed_up_databases(topology)}
-    tested = databases | dict.fromkeys(snapshots_by_name(topology), backup.nodes)
+    tested = databases | dict.fromkeys(backup.files, backup.nodes)
     by_kind = {"copies": databases, "binlogs": databases, "proof": tested}
     by_kind = {kind: names for kind, names in by_kind.items() if names}
     if not by_kind:

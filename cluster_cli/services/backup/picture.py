@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.contract.backed_up import stores_by_name
 from cluster_cli.contract.picture import (
     Group,
     Layer,
@@ -9,7 +10,6 @@ from cluster_cli.contract.picture import (
     Link,
     Reading,
 )
-from cluster_cli.contract.snapshots import snapshots_by_name
 from cluster_cli.services.backup.status import kinds_by_backup
 from cluster_cli.topology.database_copies import backed_up_databases, backup_nodes_of
 from cluster_cli.topology.model import Topology
@@ -28,7 +28,7 @@ def picture(topology: Topology) -> Iterator[Group | Link]:
     )
     yield Group(("backup",), "Backups", Layer.COPIES, topology.backup.nodes, lines=lines)
     yield from (Link(("databases", name), ("backup",)) for name in backed_up_databases(topology))
-    yield from (Link(snapshots.place, ("backup",)) for snapshots in snapshots_by_name(topology).values())
+    yield from (Link(store.place, ("backup",)) for store in stores_by_name(topology).values())
 
 
 def readings(name: str, node: str, kind: str) -> Iterator[Reading]:

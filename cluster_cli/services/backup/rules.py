@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from itertools import takewhile
 from pathlib import PurePosixPath
 
-from cluster_cli.contract.backed_up import user_file_sets
+from cluster_cli.contract.backed_up import all_stores, user_file_sets
 from cluster_cli.contract.snapshots import snapshots_by_name
 from cluster_cli.topology.backup import OWN_FILES
 from cluster_cli.topology.database_copies import backed_up_databases, databases_backed_up_by
@@ -20,7 +20,7 @@ TOP_LEVEL_PARTS = 2  # a top-level path such as /srv has the parts "/" and "srv"
 def check_something_to_back_up(topology: Topology) -> Iterator[Problem]:
     """Report a `backup` section that has no databases or files to back up."""
     backup = topology.backup
-    if backup and not backup.files and not backed_up_databases(topology):
+    if backup and not backup.files and not all_stores(topology) and not backed_up_databases(topology):
         message = "there are no databases or files to back up"
         yield Problem(("backup",), message, "add a database, set `files`, or remove this section")
 
@@ -28,7 +28,11 @@ def check_something_to_back_up(topology: Topology) -> Iterator[Problem]:
 def check_backup_nodes_hold_no_data(topology: Topology) -> Iterator[Problem]:
     """Report backup nodes that also hold a service's data. One failure could destroy the data and its backups."""
     nodes_by_name = {name: database.nodes for name, database in topology.databases.items()}
-    nodes_by_name |= {name: snapshots.nodes for name, snapshots in snapshots_by_name(topology).items()}
+    nodes_by_name |= {
+        name: snapshots.nodes
+        for name, snapshots in snapshots_by_name(topology).items()
+        if snapshots.backup or (topology.backup and {*snapshots.nodes} >= {*topology.backup.nodes})
+    }
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
         for name, nodes in nodes_by_name.items():
             if node in nodes:
@@ -173,11 +177,7 @@ def check_moving_files(topology: Topology) -> Iterator[Problem]:
             message = f"the files move with the group {group}"
             yield Problem((*field_path, "nodes"), message, f"list its nodes: {', '.join(nodes)}")
         for i, path in enumerate(file_set.paths):
-            if path == mount:
-                yield Problem(
-                    (*field_path, "paths", i), "a restore cannot replace a mount point", f"write {mount}/*"
-                )
-            elif not PurePosixPath(path).is_relative_to(mount):
+            if not PurePosixPath(path).is_relative_to(mount):
                 message = f"{path} does not move with the group {group}, unlike {mount}"
                 yield Problem((*field_path, "paths", i), message, "put it into another entry of `backup.files`")
 

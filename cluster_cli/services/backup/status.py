@@ -9,7 +9,6 @@ from cluster_cli.base.outcome import NOT_RUN, Outcome
 from cluster_cli.contract.backed_up import file_sets
 from cluster_cli.contract.document import node_reachability
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.snapshots import snapshots_by_name
 from cluster_cli.contract.status import Status, StatusProblem
 from cluster_cli.contract.unknown import unknown_nodes
 from cluster_cli.topology.backup import OWN_FILES
@@ -19,12 +18,11 @@ from cluster_cli.topology.model import Topology
 
 QUERY = "cat /var/lib/cluster-backup/state.json"
 # A run is one execution of a backup job. These are the kinds of runs for a database, a file set (an entry of
-# `backup.files`), a service with snapshots, and the cluster's own files, such as its topology and secrets.
+# `backup.files`) or a service's store, and the cluster's own files, such as its topology and secrets.
 # "copies" means a full or incremental backup, and "proof" means a restore test.
 Kind = Literal["copies", "binlogs", "proof", "files", "own"]
 DATABASE_KINDS: tuple[Kind, ...] = ("copies", "binlogs", "proof")
-FILE_KINDS: tuple[Kind, ...] = ("files",)
-SNAPSHOT_KINDS: tuple[Kind, ...] = ("files", "proof")
+FILE_KINDS: tuple[Kind, ...] = ("files", "proof")
 OWN_FILE_KINDS: tuple[Kind, ...] = ("own",)
 OVERDUE_MESSAGES = {
     "copies": "the last backup of {} is {} old",
@@ -93,7 +91,6 @@ def kinds_by_backup(topology: Topology) -> dict[str, tuple[Kind, ...]]:
     """Return the kinds of runs for everything that is backed up, by the name of the backup."""
     kinds_by_name: dict[str, tuple[Kind, ...]] = dict.fromkeys(backed_up_databases(topology), DATABASE_KINDS)
     kinds_by_name |= dict.fromkeys(file_sets(topology), FILE_KINDS)
-    kinds_by_name |= dict.fromkeys(snapshots_by_name(topology), SNAPSHOT_KINDS)
     return kinds_by_name | ({OWN_FILES: OWN_FILE_KINDS} if topology.backup else {})
 
 

@@ -4,11 +4,12 @@ import hashlib
 from pathlib import Path
 from typing import Any
 
-from cluster_cli.contract.backed_up import file_sets, user_file_sets
+from cluster_cli.contract.backed_up import all_stores, file_sets, has_one_copy, shared_mount
 from cluster_cli.contract.certificate_files import BACKUP, CA_FILE, folder
 from cluster_cli.contract.connection import Access
 from cluster_cli.contract.secret_names import backup_repository
 from cluster_cli.contract.snapshots import Snapshots, snapshots_by_name
+from cluster_cli.contract.stores import Directory, Objects
 from cluster_cli.topology import by_node
 from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.backup import FILES_PORT, SOURCE_PORT, Backup, FileSet
@@ -17,7 +18,6 @@ from cluster_cli.topology.databases import DOORBELL_PORT, Database
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.moving_files import owning_group
 from cluster_cli.topology.names import domain_id
 from cluster_cli.topology.platforms import platform_of
 from cluster_cli.topology.stores import Store
@@ -65,18 +65,23 @@ def backup_files_vars(topology: Topology, node: str) -> dict[str, Any]:
     """Return the variables of the role `backup_files`; empty if no files on the node are backed up."""
     if topology.backup is None or not sends_files(topology, node):
         return {}
-    programs = {
-        name: file_set.program for name, file_set in snapshots_by_name(topology).items() if node in file_set.nodes
-    }
-    excludes = {
-        name: list(file_set.exclude)
-        for name, file_set in topology.backup.files.items()
-        if node in file_set.nodes and file_set.exclude
-    }
-    mounts = {
-        name: owner[1]
-        for name, file_set in user_file_sets(topology).items()
-        if node in file_set.nodes and (owner := owning_group(topology, file_set))
+    sets = {name: files for name, files in topology.backup.files.items() if node in files.nodes}
+    directories = [store for store in all_stores(topology) if isinstance(store, Directory) and store.mounted]
+    optional = {
+        "excludes": {name: list(files.exclude) for name, files in sets.items() if files.exclude},
+        "mounts": {name: mount for name, files in sets.items() if (mount := shared_mount(topology, files)[0])},
+        "other_mounts": [store.paths[0] for store in directories],
+        "programs": {name: files.program for name, files in sets.items() if isinstance(files, Snapshots)},
+        "objects": {
+            name: {"program": files.program, "arguments": list(files.arguments)}
+            for name, files in sets.items()
+            if isinstance(files, Objects)
+        },
+        "views": {
+            name: files.snapshot.model_dump()
+            for name, files in sets.items()
+            if isinstance(files, Directory) and files.snapshot
+        },
     }
     return {
         "backup_files_address": str(cluster_addresses(topology)[node]),
@@ -84,14 +89,8 @@ def backup_files_vars(topology: Topology, node: str) -> dict[str, Any]:
         "backup_files_askers": list(topology.backup.nodes),
         "backup_files_certificate": folder(BACKUP),
         "backup_files_authority": CA_FILE,
-        "backup_files_sets": {
-            name: list(file_set.paths)
-            for name, file_set in topology.backup.files.items()
-            if node in file_set.nodes
-        },
-        **({"backup_files_excludes": excludes} if excludes else {}),
-        **({"backup_files_mounts": mounts} if mounts else {}),
-        **({"backup_files_programs": programs} if programs else {}),
+        "backup_files_sets": {name: list(files.paths) for name, files in sets.items()},
+        **{f"backup_files_{key}": value for key, value in optional.items() if value},
     }
 
 
@@ -136,8 +135,11 @@ def file_set_for_role(topology: Topology, backup: Backup, name: str, file_set: F
         "name": name,
         "nodes": [{"name": node, "address": str(cluster_addresses(topology)[node])} for node in file_set.nodes],
         "fetched": file_set.fetched or backup.schedule.files,
-        **({"program": file_set.program} if isinstance(file_set, Snapshots) else {}),
-        **({"moves": True} if name in user_file_sets(topology) and owning_group(topology, file_set) else {}),
+        **(
+            {"program": file_set.program}
+            if isinstance(file_set, Snapshots)
+            else {"proof": backup.schedule.proof, "moves": has_one_copy(topology, file_set)}
+        ),
     }
 
 

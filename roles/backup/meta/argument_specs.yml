@@ -171,9 +171,12 @@ argument_specs:
             type: str
             required: true
             description: Schedule of backups, as a systemd calendar event.
+          proof:
+            type: str
+            description: Schedule of restore tests. Omit it for snapshots, which are tested after each backup.
           moves:
             type: bool
-            description: Whether only one of the nodes has the files at a time. False by default.
+            description: Whether one node's copy is enough, because the nodes share the files or pass them on. False by default.
           program:
             type: str
             description: Program that tests the service's snapshots. Omit it if the set consists of plain files.

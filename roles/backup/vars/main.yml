@@ -40,6 +40,11 @@ __backup_schedule: >-
   {%- set _ = found.append({
         'timer': 'cluster-backup-' ~ each['name'] ~ '-files.timer', 'verb': 'files', 'what': 'Copy of the files',
         'database': each['name'], 'calendar': each['fetched'], 'seconds': 0}) -%}
+  {%- if each['proof'] | default('') -%}
+  {%- set _ = found.append({
+        'timer': 'cluster-backup-' ~ each['name'] ~ '-prove.timer', 'verb': 'files-prove', 'what': 'Restore test',
+        'database': each['name'], 'calendar': each['proof'], 'seconds': 0}) -%}
+  {%- endif -%}
   {%- endfor -%}
   {{ found }}
 __backup_timer_paths: >-

@@ -13,5 +13,11 @@ backup_files_excludes: {}
 # Some sets back up a service, such as etcd, with snapshots. This maps the name of each such set to the cluster_node module that
 # creates and restores the snapshots.
 backup_files_programs: {}
-# The mount point of each set whose file system moves between nodes, for example {web: /srv/web}.
+# The mount point of each set that is in a shared or moving file system, for example {web: /srv/web}.
 backup_files_mounts: {}
+# Mount points whose backup is decided elsewhere. Any other mount below a set's paths makes its backup fail.
+backup_files_other_mounts: []
+# The commands that make and remove a snapshot of a set's directory, for example {web: {create: ..., remove: ..., path: ...}}.
+backup_files_views: {}
+# The program of each set that consists of objects, for example {media: {program: ceph.objects, arguments: [media]}}.
+backup_files_objects: {}

@@ -30,4 +30,14 @@ argument_specs:
         description: For each set that backs up a service such as etcd, the cluster_node module that creates and restores its snapshots.
       backup_files_mounts:
         type: dict
-        description: For each set whose file system moves between nodes, its mount point. Only the node that has it sends the files.
+        description: For each set in a shared or moving file system, its mount point. Only a node that has it sends the files.
+      backup_files_other_mounts:
+        type: list
+        elements: str
+        description: Mount points whose backup is decided elsewhere. Any other mount below a set's paths makes its backup fail.
+      backup_files_views:
+        type: dict
+        description: For each set that is read from a snapshot, the shell commands `create` and `remove`, and the snapshot's `path`.
+      backup_files_objects:
+        type: dict
+        description: For each set of objects such as a bucket, the cluster_node module `program` and its `arguments`.

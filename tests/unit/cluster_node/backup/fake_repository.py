@@ -26,7 +26,7 @@ class FakeRepository:
     def put(self, backup: Backup, chunks: Any, run: str) -> Backup:
         snapshot = f"s{len(self.content)}"
         self.rows.append({"id": snapshot, "tags": unfinished_tags(backup, run)})
-        self.content[snapshot] = b"".join(chunks)
+        self.content[snapshot] = b"".join(map(bytes, chunks))
         return replace(backup, snapshot=snapshot, bytes=len(self.content[snapshot]), stored=1, digest="d")
 
     def commit(self, backup: Backup) -> None:

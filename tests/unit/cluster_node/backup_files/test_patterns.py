@@ -13,7 +13,9 @@ from typing import Any
 import pytest
 
 from cluster_node.backup_files import patterns
-from cluster_node.backup_files.main import TarProcess, select_paths
+from cluster_node.backup_files.patterns import select_paths
+from cluster_node.backup_files.trees import Files
+from cluster_node.base import tar_members
 from cluster_node.base.errors import RefusedError
 
 ODD = os.fsdecode(b"-caf\xe9 \\t\n")
@@ -40,10 +42,8 @@ def write(path: Path, text: str) -> None:
 
 
 def back_up(entries: list[str], excludes: list[str]) -> bytes:
-    with TarProcess(select_paths(entries, excludes), excludes=excludes) as tar:
-        archive = b"".join(tar.chunks())
-        assert tar.is_complete()
-    return archive
+    files = Files(select_paths(entries, excludes), excludes)
+    return b"".join(tar_members.archive(files.members(sorted(files.versions(), key=tar_members.tree_order))))
 
 
 def stored(home: Path, entries: list[str], excludes: list[str]) -> list[str]:
@@ -126,8 +126,8 @@ def test_only_absent_matches_are_restored(home: Path) -> None:
     archive = back_up([f"{home}/*/www"], [])
     shutil.rmtree(home / "u2/www")
     write(home / "u1/www/page", "new")
-    step(home, "receive", "absent", stdin=archive)
-    assert not step(home, "put", "absent")["aside"]
+    step(home, "receive", "absent=0", stdin=archive)
+    assert not step(home, "put", "absent=0")["aside"]
     assert [(home / user / "www/page").read_text() for user in ("u1", "u2")] == ["new", "old"]
 
 

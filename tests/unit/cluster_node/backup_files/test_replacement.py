@@ -3,12 +3,13 @@
 import os
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from cluster_node.backup_files import exchange
+from cluster_node.backup_files import contents, replacement
 from cluster_node.base.errors import RefusedError
 
 
@@ -17,8 +18,7 @@ class KilledError(BaseException):
 
 
 @pytest.fixture
-def paths(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    monkeypatch.setattr(exchange, "STAGING_DIR", str(tmp_path / "stage"))
+def paths(tmp_path: Path) -> list[str]:
     for name in ("www", "conf"):
         (tmp_path / name).mkdir()
         (tmp_path / name / "page").write_text("live")
@@ -39,12 +39,14 @@ def read_pages(paths: list[str]) -> list[str]:
 
 def test_files_are_replaced_and_the_replacement_undone(paths: list[str], tmp_path: Path) -> None:
     receive(paths, tmp_path, "restored")
-    assert exchange.replace_files("web", paths)["aside"] == [f"{path}.before-restore" for path in paths]
+    assert replacement.replace_files(f"{tmp_path}/stage/web", paths)["aside"] == [
+        f"{path}.before-restore" for path in paths
+    ]
     assert read_pages(paths) == ["restored"] * 2
-    exchange.undo("web", paths)
+    replacement.undo(paths)
     assert read_pages(paths) == ["live"] * 2
     assert read_pages([f"{path}.restored-undone" for path in paths]) == ["restored"] * 2
-    assert not any(exchange.delete_kept_files("web", paths).values())
+    assert not any(replacement.delete_kept_files(f"{tmp_path}/stage/web", paths).values())
     assert sorted(entry.name for entry in tmp_path.iterdir()) == ["conf", "stage", "www"]
 
 
@@ -73,34 +75,34 @@ def test_interrupted_step_is_repeated_or_undone(paths: list[str], tmp_path: Path
     with pytest.MonkeyPatch.context() as patch:
         kill_after(patch, left)
         with suppress(KilledError):
-            exchange.replace_files("web", paths)
-    getattr(exchange, then)("web", paths)
+            replacement.replace_files(f"{tmp_path}/stage/web", paths)
+    replacement.undo(paths) if then == "undo" else replacement.replace_files(f"{tmp_path}/stage/web", paths)
     assert read_pages(paths) == (["restored"] * 2 if then == "replace_files" else ["live"] * 2)
-    assert not exchange.kept_files("web", paths)["coming"]
+    assert not replacement.kept_files(paths)["coming"]
 
 
 def test_partly_deleted_files_are_not_used_again(paths: list[str], tmp_path: Path) -> None:
     receive(paths, tmp_path, "restored")
-    exchange.replace_files("web", paths)
+    replacement.replace_files(f"{tmp_path}/stage/web", paths)
 
     def kill(_path: str) -> None:
         raise KilledError
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(exchange.shutil, "rmtree", kill)
+        patch.setattr(contents.shutil, "rmtree", kill)
         with pytest.raises(KilledError):
-            exchange.delete_kept_files("web", paths[:1])
-    exchange.undo("web", paths[:1])
+            replacement.delete_kept_files(f"{tmp_path}/stage/web", paths[:1])
+    replacement.undo(paths[:1])
     assert read_pages(paths[:1]) == ["restored"]
-    exchange.delete_kept_files("web", paths)
+    replacement.delete_kept_files(f"{tmp_path}/stage/web", paths)
     assert sorted(entry.name for entry in tmp_path.iterdir()) == ["conf", "stage", "www"]
 
 
 def test_previous_files_are_not_overwritten(paths: list[str], tmp_path: Path) -> None:
     receive(paths, tmp_path, "restored")
-    exchange.replace_files("web", paths)
+    replacement.replace_files(f"{tmp_path}/stage/web", paths)
     with pytest.raises(RefusedError, match="kept aside"):
-        exchange.receive("web", paths)
+        replacement.receive(f"{tmp_path}/stage/web", paths)
 
 
 def test_database_in_use_is_not_replaced(tmp_path: Path) -> None:
@@ -109,11 +111,15 @@ def test_database_in_use_is_not_replaced(tmp_path: Path) -> None:
         (database / folder).mkdir(parents=True)
     for path in (database, database.parent):
         with (database / "wal/00000004").open("w"):
-            for step in (exchange.replace_files, exchange.undo, exchange.receive):
+            for step in (
+                partial(replacement.replace_files, f"{tmp_path}/stage/web"),
+                replacement.undo,
+                partial(replacement.receive, f"{tmp_path}/stage/web"),
+            ):
                 with pytest.raises(RefusedError, match="Prometheus uses .*metrics2: run `systemctl stop"):
-                    step("web", [str(path)])
+                    step([str(path)])
         assert (database / "wal").is_dir()
-    assert exchange.undo("web", [str(database)])["aside"] == []
+    assert replacement.undo([str(database)])["aside"] == []
 
 
 def test_a_snapshot_is_converted_to_the_files_of_its_service(
@@ -123,8 +129,7 @@ def test_a_snapshot_is_converted_to_the_files_of_its_service(
 
     That step comes before the service is stopped, and leaves the live files unchanged.
     """
-    monkeypatch.setattr(exchange, "UNPACK_COMMAND", ["true"])
-    monkeypatch.setattr(exchange, "snapshot_programs", lambda: {"sessions": "redis.snapshots"})
+    monkeypatch.setattr(replacement, "UNPACK_COMMAND", ["true"])
 
     def run(program: str, step: str, folder: str, target: str) -> str:
         assert (program, step, Path(folder).parent) == ("redis.snapshots", "put", Path(target))
@@ -133,9 +138,9 @@ def test_a_snapshot_is_converted_to_the_files_of_its_service(
             Path(f"{target}{path}/page").write_text("restored")
         return ""
 
-    monkeypatch.setattr(exchange.snapshots, "run", run)
-    exchange.receive("sessions", paths)
+    monkeypatch.setattr(replacement.snapshots, "run", run)
+    replacement.receive(f"{tmp_path}/stage/sessions", paths, "redis.snapshots")
     assert read_pages(paths) == ["live"] * 2
-    exchange.replace_files("sessions", paths)
+    replacement.replace_files(f"{tmp_path}/stage/sessions", paths)
     assert read_pages(paths) == ["restored"] * 2
     assert not (tmp_path / "stage/sessions").exists()

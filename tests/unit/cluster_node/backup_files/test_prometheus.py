@@ -1,12 +1,13 @@
 """A copy of a Prometheus database is complete unless Prometheus compacted the database during the copy."""
 
-import tarfile
 from collections.abc import Callable
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
 
-from cluster_node.backup_files.main import TarProcess
+from cluster_node.backup_files.trees import Files
+from cluster_node.base.errors import RefusedError
 
 
 @pytest.fixture
@@ -43,20 +44,9 @@ def compact(folder: Path) -> None:
 )
 def test_compaction_is_detected(database: Path, change: Callable[[Path], None], complete: bool) -> None:
     for path in (database, database.parent):
-        with TarProcess([str(path)]) as tar:
-            content = b"".join(tar.chunks())
-            assert tar.is_complete()
-            assert f"{database}/01A/meta.json"[1:].encode() in content
-    with TarProcess([str(database.parent)]) as tar:
-        b"".join(tar.chunks())
-        change(database)
-        assert tar.is_complete() == complete
-
-
-def test_names_are_relative_to_a_folder(tmp_path: Path) -> None:
-    (tmp_path / "dump").touch()
-    with (
-        TarProcess([str(tmp_path / "dump")], str(tmp_path)) as tar,
-        tarfile.open(fileobj=tar.output, mode="r|") as archive,
-    ):
-        assert archive.getnames() == ["dump"]
+        files = Files([str(path)])
+        assert f"{database}/01A/meta.json"[1:] in [member.name for member in files.members([*files.versions()])]
+    names = [*files.versions()]
+    change(database)
+    with nullcontext() if complete else pytest.raises(RefusedError, match="compacted"):
+        list(files.members(names))
