@@ -5,6 +5,7 @@ from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.declarations import Certificate, Listener, RestartableUnit
+from cluster_cli.contract.holdings import Holding, Locator
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.picture import Group, Layer, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
@@ -65,6 +66,13 @@ def members(topology: Topology) -> Iterator[Members]:
         yield Members("audit", "collectors", topology.audit.collectors, needed=0)
 
 
+def holdings(topology: Topology) -> Iterator[Holding]:
+    """Yield the collected records."""
+    if topology.audit:
+        nodes = Locator("collectors", topology.audit.collectors, "no collector has the earlier records", "overlap")
+        yield Holding("audit", "", (nodes,))
+
+
 def check_command(names: Names) -> tuple[str, ...]:
     """Return the command that checks the configuration of the instance of rsyslog that has the records."""
     return (names.rsyslog_launcher or "rsyslogd", "-N1", *CONFIG_OPTIONS[names.audit_unit])
@@ -92,6 +100,7 @@ AUDIT = Service(
     picture=picture,
     listeners=listeners,
     certificates=lambda topology, _: [Certificate(CERTIFICATE, usage="both")] if topology.audit else [],
+    holdings=holdings,
     members=members,
     restartable_units=restartable_units,
 )

@@ -4,6 +4,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import BeforeValidator, Field, PlainSerializer, WithJsonSchema
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import (
     DAY,
@@ -213,6 +214,7 @@ class Grafana(Model):
         "repository is used only for that package, and only on the nodes that serve Grafana. Default: Grafana is "
         "installed from the repositories that the nodes already use.",
     )
+    backup: BackupChoice = None
 
 
 class Monitoring(Model):

@@ -14,10 +14,12 @@ import base64
 import configparser
 import json
 import re
+import sqlite3
 import ssl
 import sys
 import tempfile
 import urllib.request
+from contextlib import closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
@@ -28,7 +30,7 @@ def expand_files(value):
 
 
 class Settings:
-    """The settings in grafana.ini, and a file that replaces Grafana's database and stores the admin password."""
+    """The settings in grafana.ini, and a database that has only the admin password."""
 
     def __init__(self, path):
         parser = configparser.RawConfigParser(strict=True)
@@ -42,9 +44,12 @@ class Settings:
 
     def password(self, new=None):
         """Return the password of admin, after setting it to `new` if given."""
-        if new or not self.database.exists():
-            self.database.write_text(json.dumps({"admin": new or self.options["security"]["admin_password"]}))
-        return json.loads(self.database.read_text())["admin"]
+        with closing(sqlite3.connect(self.database)) as database, database:
+            database.execute("CREATE TABLE IF NOT EXISTS user (login TEXT PRIMARY KEY, password TEXT)")
+            if new or not database.execute("SELECT 1 FROM user").fetchone():
+                password = new or self.options["security"]["admin_password"]
+                database.execute("REPLACE INTO user VALUES ('admin', ?)", [password])
+            return database.execute("SELECT password FROM user WHERE login = 'admin'").fetchone()[0]
 
     def read_provisioning(self, kind):
         """Return the content of the provisioning file for data sources or dashboards."""

@@ -21,4 +21,5 @@ ACCESS = Service(
     rules=RULES,
     cluster_rules=(check_operator_names,),
     data_folders={"/var/log/sudo-io": "the recordings of sudo sessions"},
+    not_backed_up={"/var/log/sudo-io": "they can show secrets, and the security logs have each command of sudo"},
 )

@@ -5,6 +5,7 @@ from typing import Any
 
 from cluster_cli.base.keys import password
 from cluster_cli.contract.declarations import SecretDeclaration
+from cluster_cli.contract.holdings import Holding
 from cluster_cli.contract.picture import Group, Layer, Link
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.applications.rules import RULES, restarted_units_are_the_users
@@ -50,6 +51,14 @@ def secret_names(topology: Topology) -> Iterator[str]:
     return (secret_name(name, key) for name, row in topology.applications.items() for key in row.secrets)
 
 
+def holdings(topology: Topology) -> Iterator[Holding]:
+    """Yield the applications' own secrets, which may be the keys of stored data."""
+    for name, application in topology.applications.items():
+        for key in application.secrets:
+            effect = "the application loses this value, and cannot read what it has encrypted with it"
+            yield Holding(f"applications.{name}.secrets.{key}", effect)
+
+
 def picture(topology: Topology) -> Iterator[Group | Link]:
     """Yield each application, with links to the services that it uses."""
     for name, application in topology.applications.items():
@@ -65,6 +74,7 @@ APPLICATIONS = Service(
     roles=(NAME,),
     on_node=on_node,
     picture=picture,
+    holdings=holdings,
     rules=RULES,
     cluster_rules=(restarted_units_are_the_users,),
     secrets=(

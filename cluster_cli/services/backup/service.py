@@ -10,6 +10,7 @@ from cluster_cli.services.backup import own_files, rules, store_rules
 from cluster_cli.services.backup.alerts import alerts
 from cluster_cli.services.backup.certificates import certificates
 from cluster_cli.services.backup.drills import drills
+from cluster_cli.services.backup.holdings import holdings
 from cluster_cli.services.backup.listeners import listeners
 from cluster_cli.services.backup.picture import picture
 from cluster_cli.services.backup.status import STATUS
@@ -80,6 +81,7 @@ BACKUP = Service(
     drills=drills,
     status=(STATUS, own_files.STATUS),
     needs=("coordination", "database", "caches"),
+    holdings=holdings,
     data_folders={
         "/srv/cluster-backup": "the backups",
         "/var/lib/cluster-backup": "the restored copies and the records of backups",

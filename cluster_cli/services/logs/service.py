@@ -8,6 +8,7 @@ from cluster_cli.contract.members import Members
 from cluster_cli.contract.picture import Group, Layer, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.logs.alerts import alerts
+from cluster_cli.services.logs.holdings import NOT_BACKED_UP, holdings, stores
 from cluster_cli.services.logs.rules import RULES
 from cluster_cli.services.logs.status import STATUS
 from cluster_cli.services.logs.variables import CERTIFICATE, logs_vars, metrics_files
@@ -141,4 +142,7 @@ LOGS = Service(
     drills=drills,
     status=(STATUS,),
     data_folders={LOG_DIRECTORY: "the logs of the cluster"},
+    not_backed_up={LOG_DIRECTORY: NOT_BACKED_UP},
+    holdings=holdings,
+    stores=stores,
 )

@@ -10,6 +10,7 @@ from cluster_cli.contract.picture import Group, Layer, unit_line
 from cluster_cli.contract.repositories import grafana_repository, repository_vars
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.monitoring.certificates import certificates
+from cluster_cli.services.monitoring.holdings import grafana_holdings, grafana_stores
 from cluster_cli.services.monitoring.variables import address_vars, tls_vars
 from cluster_cli.topology.addresses import traffic_addresses
 from cluster_cli.topology.model import Topology
@@ -133,5 +134,8 @@ GRAFANA = Service(
     may_fail=True,
     needs=("monitoring",),
     data_folders={"/var/lib/grafana": "the dashboards and accounts of Grafana"},
+    backed_up=("/var/lib/grafana",),
+    holdings=grafana_holdings,
+    stores=grafana_stores,
     data_advice={"grafana": "To move its dashboards, export them first, or copy /var/lib/grafana"},
 )

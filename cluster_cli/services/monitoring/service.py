@@ -13,6 +13,7 @@ from cluster_cli.contract.status import QueryResults, Status
 from cluster_cli.services.monitoring import last_runs
 from cluster_cli.services.monitoring.certificates import certificates
 from cluster_cli.services.monitoring.firing_alerts import AlertRow, alerts_command, firing_alerts, problems
+from cluster_cli.services.monitoring.holdings import METRICS_REASON, metrics_holdings, metrics_stores
 from cluster_cli.services.monitoring.listeners import listeners
 from cluster_cli.services.monitoring.rules import RULES, job_names_are_free
 from cluster_cli.services.monitoring.variables import (
@@ -115,5 +116,11 @@ MONITORING = Service(
         "/var/lib/prometheus/metrics2": "the metrics",
         "/var/lib/prometheus/alertmanager": "the silences of alerts",
     },
+    not_backed_up={
+        "/var/lib/prometheus/metrics2": METRICS_REASON,
+        "/var/lib/prometheus/alertmanager": "silences expire, and the loss of one only lets its alerts through",
+    },
+    holdings=metrics_holdings,
+    stores=metrics_stores,
     data_advice=DATA_ADVICE,
 )

@@ -20,6 +20,7 @@ from cluster_cli.contract.members import Members, is_node_healthy, majority
 from cluster_cli.contract.picture import Group, Layer, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.opensearch import variables
+from cluster_cli.services.opensearch.holdings import holdings, stores
 from cluster_cli.services.opensearch.rules import rules
 from cluster_cli.services.opensearch.status import STATUS
 from cluster_cli.services.opensearch.variables import DATA, MEMBER_PORT, NAME, PROXY, SECTION, SERVER, UPKEEP
@@ -180,5 +181,8 @@ OPENSEARCH = Service(
     needs=("certificates",),
     accounts=lambda topology: [SystemAccount(name, "logs") for name in (SERVER, PROXY) if log_search(topology)],
     data_folders={DATA: "the index of the logs"},
+    not_backed_up={DATA: "the receivers fill the index again from their files"},
+    holdings=holdings,
+    stores=stores,
     stop_if_removed=(UPKEEP, PROXY, SERVER),
 )

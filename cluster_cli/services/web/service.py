@@ -12,6 +12,7 @@ from cluster_cli.contract.picture import (
 )
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.web.drills import drills
+from cluster_cli.services.web.holdings import PAGES, holdings
 from cluster_cli.services.web.members import members, nodes_without_balancer
 from cluster_cli.services.web.rules import RULES
 from cluster_cli.services.web.servers import server
@@ -100,7 +101,9 @@ WEB = Service(
     log_files=log_files,
     drills=drills,
     stop_if_removed=(PHP_UNIT,),
-    data_folders={"/srv/www": "the files of web sites"},
+    data_folders={PAGES: "the files of web sites"},
+    not_backed_up={PAGES: "`up` copies it from `site`; other files belong on a share, or in `backup.files`"},
+    holdings=holdings,
     confined=(
         Confinement(
             ("web",),

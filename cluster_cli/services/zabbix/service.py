@@ -10,6 +10,7 @@ from cluster_cli.contract.drills import DrillClient, DrillTarget
 from cluster_cli.contract.members import Members, is_node_healthy
 from cluster_cli.contract.picture import Group, Layer, Link, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.services.zabbix.holdings import holdings
 from cluster_cli.services.zabbix.hosts import AGENT_UNIT, SERVER_UNITS, key_secret, server_host
 from cluster_cli.services.zabbix.network import NAME, SECTION, SERVER_PORT, frontends, listeners
 from cluster_cli.services.zabbix.rules import rules
@@ -117,6 +118,7 @@ ZABBIX = Service(
     roles=("zabbix_agent", "zabbix_server", "zabbix_hosts"),
     on_node=on_node,
     rules=(rules,),
+    holdings=holdings,
     members=members,
     frontends=frontends,
     listeners=listeners,

@@ -1,0 +1,39 @@
+"""Declare which fields locate or limit the collected logs."""
+
+import sys
+from collections.abc import Iterator
+
+from cluster_cli.contract.holdings import Holding, Locator
+from cluster_cli.contract.stores import Unsaved
+from cluster_cli.topology.fields import duration_text, mebibytes
+from cluster_cli.topology.model import Topology
+
+NOT_BACKED_UP = "a backup would keep logs for longer than `keep`, and each receiver has all of them"
+
+
+def holdings(topology: Topology) -> Iterator[Holding]:
+    """Yield the logs. A smaller `queue` drops no queued record, and an endpoint keeps what it has got."""
+    if not (logs := topology.logs):
+        return
+    ages = {"keep": logs.keep, "keep_security": logs.keep_security}
+    locators = (
+        Locator("nodes", logs.nodes, "no receiver has the earlier logs", "overlap"),
+        *(
+            Locator(field, age, "older logs are deleted", "larger", shown=duration_text(age))
+            for field, age in ages.items()
+        ),
+        Locator(
+            "keep_size",
+            mebibytes(logs.keep_size) if logs.keep_size else sys.maxsize,
+            "the oldest logs above that size are deleted",
+            "larger",
+            shown=logs.keep_size or "no limit",
+        ),
+    )
+    yield Holding("logs", "`cluster logs` no longer shows the collected logs", locators)
+
+
+def stores(topology: Topology) -> Iterator[Unsaved]:
+    """Yield the logs, which have no backup."""
+    if topology.logs:
+        yield Unsaved("logs", "history", ("logs",), NOT_BACKED_UP)

@@ -1,0 +1,1 @@
+"""Back up the database of Grafana."""

@@ -1,0 +1,3 @@
+---
+engines:
+  - {set: {audit.collectors: [n3]}, asks: audit.collectors}

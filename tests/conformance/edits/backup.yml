@@ -1,0 +1,13 @@
+---
+replication:
+  - {set: {backup.keep.daily: 1}, asks: backup.keep.daily}
+  - {set: {backup.keep.weekly: 0}, asks: backup.keep.weekly}
+  - {set: {backup.keep.monthly: 0}, asks: backup.keep.monthly}
+  - {set: {backup.keep.binlogs: 1d}, asks: backup.keep.binlogs}
+  - {set: {backup.store.path: /srv/other}, asks: backup.store.n4}
+  - {set: {backup.nodes: [n3]}, asks: backup.nodes}
+  - {rename: {backup.files.hosts: names}, asks: backup.files.hosts}
+  - {set: {backup.files.hosts.paths: [/etc/hostname]}, asks: backup.files.hosts.paths}
+  - {set: {backup.files.hosts.nodes: [n2]}, asks: backup.files.hosts.nodes}
+  - {set: {databases.main.backup.enabled: false}, asks: databases.main.backup.enabled}
+  - {remove: [backup], asks: backup}

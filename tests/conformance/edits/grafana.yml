@@ -1,0 +1,4 @@
+---
+replication:
+  - {set: {monitoring.grafana.nodes: [n2]}, asks: monitoring.grafana.nodes}
+  - {remove: [monitoring.grafana, playbooks], asks: monitoring.grafana}

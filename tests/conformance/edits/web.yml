@@ -1,0 +1,3 @@
+---
+web:
+  - {set: {web.shop.root: /var/www/other}, asks: web.shop.root}
