@@ -17,7 +17,7 @@ def command() -> None:
 
     \b
     cluster backup list -C shop                list all backups
-    cluster backup run -C shop                 back up all databases, caches, files, topology and secrets
+    cluster backup run -C shop                 back up all stores, files, topology and secrets
     cluster backup run main -C shop            make an incremental backup of one database
     cluster backup verify main -C shop         check the repository, and restore the newest backup as a test
     cluster backup dump main --into . -C shop  write an SQL dump to a file on this machine
@@ -39,22 +39,27 @@ command.add_command(list_backups, "list")
 def run(cluster: Path, database: str | None, full: bool, output: str) -> None:
     """Make a backup of NAME on every backup node (`backup.nodes` in the topology).
 
-    NAME is a database, a cache, an entry under `backup.files`, or the word
-    `cluster`. The word `cluster` selects the files that define the cluster:
-    the topology, the secrets (passwords and keys) and the certificate
-    authorities. Without NAME, the command backs up everything.
+    NAME is a store (such as a database, a share, a cache or a bucket), an
+    entry under `backup.files`, or the word `cluster`. The word `cluster`
+    selects the files that define the cluster: the topology, the secrets
+    (passwords and keys) and the certificate authorities. Without NAME, the
+    command backs up all of these, and names each store that it leaves out.
+    If a backup of NAME is running, the command waits for it.
 
     The backup runs with low priority, and reads from a replica that is up to
     date. If the command is interrupted, no partial backup appears in the list
     of backups. At the end, the command prints the id and size of each backup.
     """
-    from cluster_cli.commands.show.backups import stored_lines
+    from cluster_cli.commands.show.backups import stored_lines, unsaved_lines
     from cluster_cli.operations.backups.runs import run_all
+    from cluster_cli.render.stores import unsaved_rows
     from cluster_cli.render.workspace import Workspace
 
-    steps = ["full" if full else "incremental"]
-    result = run_all(Workspace.open(cluster), "backup-run", database, steps)
+    workspace = Workspace.open(cluster)
+    result = run_all(workspace, "backup-run", database, ["full" if full else "incremental"])
     click.echo(result.as_json() if output == "json" else "\n".join(stored_lines(result.rows)))
+    for line in unsaved_lines(unsaved_rows(workspace.topology) if database is None else ()):
+        click.echo(line, err=True)
 
 
 @command.command(short_help="Check all backups, and restore the newest one as a test.")
@@ -63,13 +68,14 @@ def run(cluster: Path, database: str | None, full: bool, output: str) -> None:
 @plain_option
 @output_option
 def verify(cluster: Path, database: str | None, output: str) -> None:
-    """Test the backups of DATABASE, or of all databases, on all backup nodes.
+    """Test the backups of DATABASE, or of all stores, on all backup nodes.
 
     The command reads and verifies all data in the backup repository. Then it
     restores the newest backup to a temporary database server. It compares
     every row on that server with a replica of the running database, while
-    both are at the same replication position. The exit code is 1 if anything
-    is damaged.
+    both are at the same replication position. Of files and objects, it
+    restores a sample and compares that with the live ones. The exit code is 1
+    if anything is damaged, or was left out.
     """
     from cluster_cli.operations.backups.runs import run_all
     from cluster_cli.render.workspace import Workspace

@@ -16,17 +16,18 @@ from cluster_cli.commands.options import cluster_option, output_option
 def command(context: click.Context, cluster: Path, database: str | None, output: str) -> None:
     """List the backups of DATABASE, or all backups, on every backup node.
 
-    Instead of a database, you can name a cache, or an entry under
-    `backup.files` in the topology. To list the backups of the topology and
-    the secrets, give the word `cluster` as DATABASE.
+    Instead of a database, you can name another store, such as a share, a
+    cache or a bucket, or an entry under `backup.files` in the topology. To
+    list the backups of the topology and the secrets, give the word `cluster`
+    as DATABASE.
 
-    The list also shows which backups passed a restore test. This test loads
-    the backup into a temporary database server, and compares every row with
-    the running database. The exit code is 1 if a backup node does not answer.
+    The list also shows which backups passed a restore test, and names each
+    store that has no backup. The exit code is 1 if a backup node does not answer.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.commands.show.backups import backup_tables, backups_document
     from cluster_cli.control.backup_nodes import backup_nodes, list_backups, resolve_selection
+    from cluster_cli.render.stores import unsaved_rows
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.topology.database_copies import backup_nodes_of
 
@@ -34,6 +35,7 @@ def command(context: click.Context, cluster: Path, database: str | None, output:
     hosts, names = backup_nodes(workspace), resolve_selection(workspace, database)
     nodes = {name: backup_nodes_of(workspace.topology, name) for name in names.databases}
     backups = backups_document(workspace.topology.name, list_backups(hosts), names, nodes)
+    backups["no_backup"] = unsaved_rows(workspace.topology) if database is None else []
     if output == "json":
         click.echo(json.dumps(backups, indent=1))
     else:

@@ -21,7 +21,7 @@ def command(context: click.Context, cluster: Path, merged: bool, output: str) ->
     "FILE:LINE:COLUMN: FIELD: PROBLEM (SOLUTION)". The exit code is 2 if there are any problems.
 
     If the nodes are at several sites, the command also warns about each service that
-    would not survive the loss of one site. It also warns if the cluster's own Ceph has all its backups.
+    would not survive the loss of one site.
     """
     from cluster_cli.base.errors import Exit
     from cluster_cli.base.topology_file import read_text
@@ -30,7 +30,6 @@ def command(context: click.Context, cluster: Path, merged: bool, output: str) ->
     from cluster_cli.render.sites import site_risks
     from cluster_cli.render.workspace import Workspace
     from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
-    from cluster_cli.services.ceph.own_backups import own_backups_warning
     from cluster_cli.services.ntp import no_upstream_warning
     from cluster_cli.topology.walks import server_certificates
 
@@ -61,9 +60,7 @@ def command(context: click.Context, cluster: Path, merged: bool, output: str) ->
         ]
         click.echo(json.dumps({"schema_version": 1, "valid": False, "problems": rows}, indent=1))
         context.exit(int(Exit.USAGE))
-    for warning in filter(
-        None, (no_upstream_warning(workspace.topology), own_backups_warning(workspace.topology))
-    ):
+    if warning := no_upstream_warning(workspace.topology):
         click.echo(f"warning: {warning}", err=True)
     risks = site_risks(workspace.topology)
     for risk in risks:

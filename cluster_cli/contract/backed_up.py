@@ -1,6 +1,6 @@
 """Decide which stores are backed up, and under which names."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import PurePosixPath
 
 from pydantic import Field, SkipValidation
@@ -37,15 +37,13 @@ def with_stores(topology: Topology, declared: Declared) -> Topology:
 
 
 def with_known_nodes(topology: Topology, store: DataStore) -> DataStore:
-    """Return a copy of a store without the nodes that are not in the topology. Validation reports those."""
+    """Return a copy of a store without the nodes that are not in the topology. Validation reports those.
+
+    A backup node that mounts a share does not read it, if another node can.
+    """
     nodes = tuple(node for node in dict.fromkeys(store.nodes) if node in topology.nodes)
-    if isinstance(store, Directory) and store.shared and topology.backup:
-        # A backup node that mounts a share neither reads it, nor backs up a repository that it keeps there.
-        keepers = [node for node in nodes if node in topology.backup.nodes]
-        paths = (each.path for each in map(topology.backup.store_of, keepers) if each.s3 is None)
-        exclude = (*store.exclude, *(path for path in paths if path.startswith(f"{store.paths[0]}/")))
-        readers = nodes if store.group else tuple(node for node in nodes if node not in keepers) or nodes
-        return store.model_copy(update={"nodes": readers, "exclude": exclude})
+    if isinstance(store, Directory) and store.shared and not store.group and topology.backup:
+        nodes = tuple(node for node in nodes if node not in topology.backup.nodes) or nodes
     return store.model_copy(update={"nodes": nodes})
 
 
@@ -73,19 +71,6 @@ def covering_set(topology: Topology, store: DataStore) -> str:
         if on_nodes and (above or {path, f"{path}/*"} & {*files.paths}):
             return name
     return ""
-
-
-def unsaved_stores(topology: Topology, declared: Iterable[DataStore | Unsaved]) -> Iterator[Unsaved]:
-    """Yield the stores that have no backup."""
-    for store in declared:
-        if isinstance(store, Unsaved):
-            yield store
-        elif topology.backup is None:
-            yield Unsaved(store.name, store.kind, store.place, "the topology has no section `backup`")
-        elif store.backup is False and not covering_set(topology, store):
-            yield Unsaved(store.name, store.kind, store.place, "it has `backup: false`")
-        elif not store.nodes:
-            yield Unsaved(store.name, store.kind, store.place, "no node can read it")
 
 
 def file_sets(topology: Topology) -> dict[str, FileSet]:

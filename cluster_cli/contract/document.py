@@ -67,6 +67,7 @@ class Document(TypedDict):
     next: list[str]
     healthy: bool
     removed_nodes: NotRequired[list[str]]
+    no_backup: NotRequired[list[dict[str, str]]]
     drills: NotRequired[list[dict[str, str]]]
     changes: NotRequired[list[Change] | None]
 

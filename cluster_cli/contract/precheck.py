@@ -24,12 +24,14 @@ class Precheck:
             fail or lose data.
         losses: Receives each node's output. It returns the losses that only the running service shows, such as
             jobs that would end. The run continues if the user accepts them.
+        notes: Receives each node's output. It returns what the user should know before the run.
     """
 
     program: str
     arguments: Callable[[Topology, str], Sequence[str]]
     check: Callable[[Topology, NodeOutputs, ValidSecrets], None] = lambda *_: None
     losses: Callable[[Topology, NodeOutputs], Iterable[Loss]] = lambda *_: ()
+    notes: Callable[[Topology, NodeOutputs], Iterable[str]] = lambda *_: ()
 
     def request(self, topology: Topology, node: str) -> tuple[str, Sequence[str]]:
         """Return the program's source code, and its arguments for a node."""

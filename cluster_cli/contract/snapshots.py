@@ -9,12 +9,10 @@ class Snapshots(DataStore):
 
     Attributes:
         paths: The files and directories that hold the data.
-        units: The systemd units to stop during a restore, in this order.
         packages: The neutral names of the packages that a backup node needs for the restore test.
         unused_units: The systemd units from `packages` that must not start on the backup node.
         needs_majority: Whether the service works only if most of its nodes have data. If so, `paths` must be one
             directory, and all nodes must run all `units`.
-        unit_seconds: The time limit to stop or start a unit. A server saves or loads its data then.
         after_stop: A shell command that runs on all nodes after the units have stopped.
         after_start: The same after they have started. It returns when the service works.
         version_query: A shell command that prints the version of a node's software. If the nodes print different
@@ -35,11 +33,9 @@ class Snapshots(DataStore):
     """
 
     program: str
-    units: tuple[str, ...]
     packages: tuple[str, ...] = ()
     unused_units: tuple[str, ...] = ()
     needs_majority: bool = False
-    unit_seconds: int = 900
     after_stop: str = ""
     after_start: str = ""
     version_query: str = ""

@@ -22,6 +22,8 @@ class DataStore(FileSet):
         place: The path of the store's entry in the topology, for example ("caches", "sessions").
         backup: The entry's field `backup`, of the type `BackupChoice`.
         nodes: The nodes from which a backup can be read, in the order in which they are tried.
+        units: The systemd units to stop during a restore, in this order, on the nodes that are restored.
+        unit_seconds: The time limit to stop or start a unit. A server saves or loads its data then.
         restore_warning: What a restore means for the service, for the question before it.
         restore_note: What the user must do after a restore.
         in_rebuild: Whether the rebuild of a lost cluster restores it. Stores are restored in the order in which
@@ -34,6 +36,8 @@ class DataStore(FileSet):
     kind: str = "service"
     place: FieldPath
     backup: bool | None = True
+    units: tuple[str, ...] = ()
+    unit_seconds: int = 900
     restore_warning: str = ""
     restore_note: str = ""
     in_rebuild: bool = True

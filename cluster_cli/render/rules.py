@@ -5,10 +5,11 @@ from collections.abc import Iterator
 from cluster_cli.contract.backed_up import covering_set, with_stores
 from cluster_cli.contract.frontends import ServiceFrontend, frontend_problems, with_service_frontends
 from cluster_cli.contract.service import Rule
-from cluster_cli.contract.stores import DataStore, Unsaved
+from cluster_cli.contract.stores import DataStore
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.playbooks import check_playbook_stages
 from cluster_cli.render.runners import check_runners
+from cluster_cli.render.stores import declared_stores
 from cluster_cli.render.systems import check_roles_run_on_systems
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.cache import cached_per_topology
@@ -45,12 +46,6 @@ def with_all_frontends(topology: Topology) -> Topology:
 def copy_with_frontends(topology: Topology) -> Topology:
     """Return a copy of the topology with the frontends of all services."""
     return with_service_frontends(topology, declared_frontends(topology))
-
-
-@cached_per_topology
-def declared_stores(topology: Topology) -> tuple[DataStore | Unsaved, ...]:
-    """Return the stores of all services."""
-    return tuple(store for service in SERVICES for store in service.stores(topology))
 
 
 def with_all_stores(topology: Topology) -> Topology:

@@ -22,5 +22,6 @@ MEASUREMENTS: dict[str, tuple[str, ...]] = {
     "lvs": drill("lvs", "loss_of_their_director or compared_with_haproxy"),
     "sites": drill("sites", "a_site_is_lost and galera-0"),
     "backup": drill("backup", "duration_and_size or downtime_of_a_restore"),
+    "stores": drill("backup_stores", "speed"),
     "monitoring": drill("alerts", "is_cheap"),
 }

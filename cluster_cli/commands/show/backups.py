@@ -41,6 +41,7 @@ def backups_document(
                     if node in backup_nodes[name]
                 },
                 "files": {name: file_backups(entry, name) for name in selection.sets},
+                "tests": {name: last_test(entry, name) for name in selection.sets},
                 **({"own": own_file_backups(entry)} if selection.own_files else {}),
             }
             for node, entry in replies.items()
@@ -50,22 +51,27 @@ def backups_document(
 
 def database_backups(entry: Document, name: str) -> dict[str, Any]:
     """Return a node's backups of a database, and the result of the last restore test (under the key `proof`)."""
-    test = (entry.get("databases", {}).get(name, {}).get("proof", {})) or {}
-    passed = test.get("good") or {}
-    tested = set(passed.get("chain", ()))
+    test = last_test(entry, name)
+    tested = set((test["good"] or {}).get("chain", ()))
     rows = [backup for backup in entry["backups"] if backup["database"] == name]
     return {
         "backups": [
             {**backup, "time": format_time(backup["at"]), "proven": backup["id"] in tested} for backup in rows
         ],
-        "proof": {"good": passed or None, "failed": (test.get("bad") or {}).get("why")},
+        "proof": test,
     }
+
+
+def last_test(entry: Document, name: str) -> dict[str, Any]:
+    """Return the last restore test that passed, and the error of the last one if that failed."""
+    test = entry.get("databases", {}).get(name, {}).get("proof") or {}
+    return {"good": test.get("good") or None, "failed": (test.get("bad") or {}).get("why")}
 
 
 def file_backups(entry: Document, name: str) -> list[dict[str, Any]]:
     """Return a node's backups of a file set or a service, oldest first."""
     rows = [backup for backup in entry["backups"] if backup["kind"] == "files" and backup["files"] == name]
-    fields = ("id", "kind", "node", "bytes", "stored", "seconds", "digest", "proven")
+    fields = ("id", "kind", "node", "base", "bytes", "stored", "seconds", "digest", "proven")
     return [{**{field: backup[field] for field in fields}, "time": format_time(backup["at"])} for backup in rows]
 
 
@@ -83,7 +89,14 @@ def format_time(timestamp: float) -> str:
 
 def backup_tables(document: Document) -> Group:
     """Return a table for each node and database. The binary log backups are summarised in one line."""
-    return Group(*(part for node, entry in document["nodes"].items() for part in node_tables(node, entry)))
+    tables = (part for node, entry in document["nodes"].items() for part in node_tables(node, entry))
+    return Group(*tables, *(Text(line, style="yellow") for line in unsaved_lines(document.get("no_backup", ()))))
+
+
+def unsaved_lines(rows: Sequence[Mapping[str, str]]) -> Iterator[str]:
+    """Yield a line for each reason why stores have no backup."""
+    for why in dict.fromkeys(row["why"] for row in rows):
+        yield f"no backup of {', '.join(f'{row["kind"]} {row["name"]}' for row in rows if row['why'] == why)}: {why}"
 
 
 def node_tables(node: str, entry: Document) -> Iterator[Columns | Text]:
@@ -98,7 +111,8 @@ def node_tables(node: str, entry: Document) -> Iterator[Columns | Text]:
         yield restore_test_line(backups["proof"])
     for name, rows in entry["files"].items():
         yield Text.assemble((f"{name} on {node}", "bold"), f"  {entry['store']}")
-        yield files_table(rows)
+        yield files_table(rows) if rows else Text("  no backup yet", style="yellow")
+        yield restore_test_line(entry["tests"][name])
     if "own" in entry:
         yield own_files_line(node, entry["own"])
 
@@ -157,11 +171,18 @@ def restore_test_line(test: Document) -> Text:
     if not test["good"]:
         return Text("  no restore test yet", style="yellow")
     passed = test["good"]
-    text = f"  restore test passed {format_time(passed['at'])[:19]}: {passed['rows']} rows"
-    return Text(
-        f"{text} in {passed['tables']} tables at {passed['position']}, took {passed['seconds']:.1f} s",
-        style="green",
-    )
+    text = f"  restore test passed {format_time(passed['at'])[:19]}: {tested_text(passed)}"
+    return Text(f"{text}, took {passed['seconds']:.1f} s", style="green")
+
+
+def tested_text(passed: Document) -> str:
+    """Return what a restore test has compared."""
+    if "rows" in passed:
+        return f"{passed['rows']} rows in {passed['tables']} tables at {passed['position']}"
+    if "restored" in passed:
+        restored = f"read {count(passed['files'], 'file')}, restored {passed['restored']}"
+        return f"{restored}, compared the {passed['compared']} that had not changed since"
+    return f"compared {passed['compared']} of {passed['entries']} entries"
 
 
 def stored_lines(runs: Sequence[Document]) -> Iterator[str]:

@@ -8,7 +8,7 @@ from rich.console import Group, RenderableType
 from rich.text import Text
 
 from cluster_cli.commands.show import alerts
-from cluster_cli.commands.show.backups import status_lines
+from cluster_cli.commands.show.backups import status_lines, unsaved_lines
 from cluster_cli.commands.show.columns import Cell, Columns
 from cluster_cli.contract.document import Document, NodeRow
 from cluster_cli.contract.picture import Health
@@ -74,6 +74,7 @@ def tables(document: Document) -> Iterator[RenderableType]:
         [*vip_rows(document), *backend_rows(document), *database_rows(document), *service_rows(document)]
     )
     yield from status_lines(BACKUPS.of(document))
+    yield from (Text(line, style="yellow") for line in unsaved_lines(document.get("no_backup", ())))
     yield from map(Text, shipping.summary_lines(shipping.STATUS.of(document)))
     yield from alerts.status_lines(ALERTS.of(document))
     yield from drill_lines(document.get("drills", ()))

@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import Snapshots
+from cluster_cli.contract.stores import DataStore
 from cluster_cli.nodes import ssh
 from cluster_cli.topology.backup import FileSet
 
@@ -15,24 +16,24 @@ COMMAND = "if systemctl is-enabled --quiet {1}; then systemctl {0} {1}; fi"
 
 @contextmanager
 def service_stopped(hosts: Sequence[Host], files: FileSet) -> Iterator[None]:
-    """If `files` are the snapshots of a service, stop that service on these nodes during the `with` block.
+    """If `files` are a store of a service, stop its units on these nodes during the `with` block.
 
     Each systemd unit is stopped on all nodes before the next unit is stopped. For a plain file set, nothing is
     stopped. Raises ClusterError if a unit does not stop or start.
     """
-    if not isinstance(files, Snapshots):
+    if not isinstance(files, DataStore):
         yield
         return
     units, seconds = files.units, files.unit_seconds
     try:
         for unit in units:
             raise_first(control_unit(hosts, "stop", unit, seconds))
-        if files.after_stop:
+        if isinstance(files, Snapshots) and files.after_stop:
             raise_first(run_on_all(hosts, files.after_stop, f"{files.name} failed to stop", units[0], seconds))
         yield
     finally:
         raise_first([error for unit in reversed(units) for error in control_unit(hosts, "start", unit, seconds)])
-    if files.after_start:
+    if isinstance(files, Snapshots) and files.after_start:
         raise_first(run_on_all(hosts, files.after_start, f"{files.name} failed to start", units[0], seconds))
 
 

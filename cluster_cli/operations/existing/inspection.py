@@ -109,6 +109,8 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
         record = holdings.newest_record(workspace.topology, reports[holdings.PROBE])
         losses = holdings.losses(workspace.topology, record)
         for name, precheck in prechecks.items():
+            for note in precheck.notes(workspace.topology, reports[name]):
+                run.emit(Step(STAGE, note, keep=True))
             precheck.check(workspace.topology, reports[name], accepted)
             losses += precheck.losses(workspace.topology, reports[name])
         initial_data = check_databases(workspace, reports["databases"]) if "databases" in reports else ()

@@ -16,6 +16,7 @@ from cluster_cli.nodes.lock.current_run import active_run
 from cluster_cli.operations.status import answers
 from cluster_cli.operations.status.questions import node_queries, part_queries
 from cluster_cli.render.inventory import Inventory
+from cluster_cli.render.stores import unsaved_rows
 from cluster_cli.services import SERVICES
 from cluster_cli.topology.model import Topology
 
@@ -64,6 +65,7 @@ def build_document(topology: Topology, inventory: Inventory, outcomes: OutcomesB
             for host in inventory.hosts
         },
         **{item.part: item.describe(node_answers) for item in STATUS_PARTS},
+        "no_backup": unsaved_rows(topology),
     }
     document = cast("Document", entries)
     all_problems = list(find_problems(topology, document))

@@ -6,7 +6,7 @@ from cluster_cli.base.keys import password
 from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.contract.secret_names import RECOVERY_KEY, backup_repository
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.services.backup import own_files, rules, store_rules
+from cluster_cli.services.backup import own_files, room, rules, store_rules
 from cluster_cli.services.backup.alerts import alerts
 from cluster_cli.services.backup.certificates import certificates
 from cluster_cli.services.backup.drills import drills
@@ -80,10 +80,15 @@ BACKUP = Service(
     dashboards="cluster_cli.services.backup.dashboards",
     drills=drills,
     status=(STATUS, own_files.STATUS),
+    precheck=room.PRECHECK,
     needs=("coordination", "database", "caches"),
     holdings=holdings,
     data_folders={
         "/srv/cluster-backup": "the backups",
         "/var/lib/cluster-backup": "the restored copies and the records of backups",
+    },
+    not_backed_up={
+        "/srv/cluster-backup": "a second backup node keeps a second copy",
+        "/var/lib/cluster-backup": "it is made again from the repository",
     },
 )

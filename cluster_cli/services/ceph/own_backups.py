@@ -1,12 +1,15 @@
 """Find backups that would be lost together with the cluster, because its own Ceph stores them."""
 
+from collections.abc import Iterator
 from pathlib import PurePosixPath
 from urllib.parse import urlsplit
 
+from cluster_cli.contract.service import Cluster
 from cluster_cli.topology.ceph import Ceph
 from cluster_cli.topology.ceph_nodes import cephfs_shares
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import client_names
+from cluster_cli.topology.problems import Problem
 from cluster_cli.topology.stores import Store
 
 
@@ -23,12 +26,10 @@ def is_in_ceph(topology: Topology, ceph: Ceph, node: str, store: Store) -> bool:
     return any(PurePosixPath(store.path).is_relative_to(path) for path in paths)
 
 
-def own_backups_warning(topology: Topology) -> str:
-    """Return a warning if the cluster's Ceph has all its backups; otherwise an empty string."""
+def check_own_backups(cluster: Cluster) -> Iterator[Problem]:
+    """Report a topology whose Ceph has all its backups."""
+    topology = cluster.topology
     ceph, backup = topology.ceph, topology.backup
     if ceph and backup and all(is_in_ceph(topology, ceph, node, backup.store_of(node)) for node in backup.nodes):
-        return (
-            "all backups are in this cluster's own Ceph, and would be lost with it; "
-            "give a backup node a store elsewhere, under `backup.stores`"
-        )
-    return ""
+        message = "all backups are in this cluster's own Ceph, and would be lost with it"
+        yield Problem(("backup",), message, "give a backup node a store elsewhere, under `backup.stores`")

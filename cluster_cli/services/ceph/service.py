@@ -11,6 +11,7 @@ from cluster_cli.services.ceph import images
 from cluster_cli.services.ceph.alerts import alerts
 from cluster_cli.services.ceph.members import drills, members
 from cluster_cli.services.ceph.network import GATEWAY_NAME, frontends, listeners
+from cluster_cli.services.ceph.own_backups import check_own_backups
 from cluster_cli.services.ceph.precheck import PRECHECK
 from cluster_cli.services.ceph.rules import rules
 from cluster_cli.services.ceph.secrets import FSID, NAME, SECRETS, SECTION
@@ -98,6 +99,7 @@ CEPH = Service(
     title="Set up Ceph",
     roles=(NAME,),
     on_node=on_node,
+    role_rules=(check_own_backups,),
     rules=(rules, images.rules),
     kernels=kernels,
     disks=disks,

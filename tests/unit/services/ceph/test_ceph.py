@@ -2,6 +2,7 @@
 
 import json
 import uuid
+from contextlib import nullcontext
 from datetime import UTC, datetime
 
 import pytest
@@ -14,7 +15,6 @@ from cluster_cli.render.load import parse
 from cluster_cli.render.node_edits.disks import with_osd_disks
 from cluster_cli.render.node_edits.removing import remove
 from cluster_cli.services.ceph import precheck, service, status
-from cluster_cli.services.ceph.own_backups import own_backups_warning
 from cluster_cli.topology.ceph_nodes import failure_domain
 from cluster_cli.topology.templates import render_template
 from cluster_node.ceph import osds
@@ -110,7 +110,7 @@ def test_copies_are_at_different_sites_only_if_there_are_enough():
 
 
 @pytest.mark.parametrize(
-    ("store", "warns"),
+    ("store", "refused"),
     [
         ("{path: /srv/backup}", False),
         ("{path: /srv/uploads/backup}", True),
@@ -121,10 +121,12 @@ def test_copies_are_at_different_sites_only_if_there_are_enough():
         ),
     ],
 )
-def test_backups_only_in_the_clusters_own_ceph_cause_a_warning(store, warns):
+def test_backups_only_in_the_clusters_own_ceph_are_refused(store, refused):
     backup = "backup: {files: {site: {nodes: [c2], paths: [/etc]}}, nodes: [%s], stores: {web: %s}}\n"
-    assert bool(own_backups_warning(parse(TEXT + backup % ("web", store)))) == warns
-    assert not own_backups_warning(parse(TEXT + backup % ("web, c1", store)))
+    with pytest.raises(ClusterError) if refused else nullcontext() as refusal:
+        parse(TEXT + backup % ("web", store))
+    assert not refused or "own Ceph" in refusal.value.problems[0][1].message
+    parse(TEXT + backup % ("web, c1", store))
 
 
 @pytest.mark.parametrize("own", ["", "osd_disks: [%s]", "osd_disks:\n    - %s # bay 2"])
