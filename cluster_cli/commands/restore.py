@@ -91,12 +91,12 @@ def command(
     **options: Any,
 ) -> None:
     """Restore a database to a point in time, either as a copy on a backup node or in place of the
-    running database. The command also restores files, caches, the topology and the secrets.
+    running database. The command also restores other stores, files, the topology and the secrets.
 
     To restore a database, use one of the options --to, --node and --table,
-    which are described below. Instead of a database, you can name a cache or
-    an entry under `backup.files`. To restore the topology and the secrets,
-    give the word `cluster` as DATABASE.
+    which are described below. Instead of a database, you can name a share, a
+    bucket, a cache, another store, or an entry under `backup.files`. To
+    restore the topology and the secrets, give the word `cluster` as DATABASE.
 
     --at gives the point in time: a date and time, or a GTID position (for
     MySQL, a GTID set as in `@@gtid_executed`). Alternatively,

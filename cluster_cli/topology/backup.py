@@ -53,9 +53,11 @@ class Schedule(Model):
     proof: Calendar = Field(
         default="*-*-* 03:30",
         description="Schedule of restore tests. A restore test loads the newest backup into a temporary instance, "
-        "and compares every row with the running database.",
+        "and compares every row with the running database. Of files and objects, it compares a sample.",
     )
-    files: Calendar = Field(default="*-*-* 02:00", description="Schedule of file backups.")
+    files: Calendar = Field(
+        default="*-*-* 02:00", description="Schedule of the backups of files, and of all stores but databases."
+    )
     jitter: Jitter = Field(default=10 * MINUTE, description="Maximum random delay of backups and restore tests.")
 
 
@@ -84,12 +86,13 @@ class FileSet(Model):
     """A set of files that are backed up together, such as a web site or configuration files."""
 
     nodes: NodeList = Field(
-        description="Nodes that have the files. Each node is backed up separately, unless the files are in the "
-        "file system of a Pacemaker group: those are backed up on the node that runs the group."
+        description="Nodes that have the files. Each node is backed up separately, unless the files are in a "
+        "share or in the file system of a Pacemaker group: those are backed up from one node."
     )
     paths: Annotated[tuple[BackupPath, ...], Field(min_length=1, max_length=100)] = Field(
-        description="Files and directories to back up. Other file systems that are mounted below them are not "
-        "included. A path can have the wildcards `*`, `?` and `[...]`, which the node expands at each backup."
+        description="Files and directories to back up. A file system that is mounted below them must be excluded, "
+        "or be backed up itself. A path can have the wildcards `*`, `?` and `[...]`, which the node "
+        "expands at each backup."
     )
     exclude: Annotated[tuple[ExcludePattern, ...], Field(max_length=100)] = Field(
         default=(),
@@ -124,7 +127,7 @@ class Overdue(Model):
 
 
 class Backup(Model):
-    """Backups of databases and of files, made by backup nodes."""
+    """Backups of all stores and of files, made by backup nodes."""
 
     nodes: NodeList = Field(description="Backup nodes. Each has its own repository, so two nodes keep two copies.")
     files: dict[Name, FileSet] = Field(

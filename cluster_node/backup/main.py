@@ -116,6 +116,8 @@ def resolve_command(node_settings: Settings, args: list[str]) -> Callable[[], An
 
 def initialize(node_settings: Settings) -> dict[str, bool]:
     """Create the repository, or check its key."""
+    for file_set in node_settings["sets"]:
+        results.watch(file_set["name"], "files", "proof")
     with settings.hold_lock("repository"):
         return {"begun": Repository(node_settings).open()}
 

@@ -23,8 +23,8 @@ Document = dict[str, Any]
 def read() -> Document:
     """Return the stored results.
 
-    The format is {since, databases: {NAME: {KIND: {good, bad}}}}:
-        since: When the recording began, in seconds since 1970.
+    The format is {since, databases: {NAME: {KIND: {good, bad, since}}}}:
+        since: When the recording began, in seconds since 1970. For a kind, it can be missing.
         NAME: A database, a file set, or `cluster` for the files of the control machine.
         KIND: `copies` (full and incremental backups), `binlogs`, `proof` (restore tests), `files` or `own` (the
             files of the control machine).
@@ -57,6 +57,13 @@ def update(name: str, kind: str, **result: Any) -> None:
         for path, text in ((STATE_FILE, json.dumps(document, indent=1)), (METRICS_FILE, format_metrics(document))):
             os.makedirs(os.path.dirname(path), exist_ok=True)
             write_atomically(path, text)
+
+
+def watch(name: str, *kinds: str) -> None:
+    """Record from when these kinds of runs are expected, so that a new job does not count as overdue."""
+    for kind in kinds:
+        if kind not in read()["databases"].get(name, {}):
+            update(name, kind, since=round(time.time(), 3))
 
 
 def record_backup(backup: Backup) -> None:

@@ -18,7 +18,7 @@ from .support.lean import without_hardening
 TOPOLOGY = """
 name: e2e-backup-stores
 provider: podman
-network: {subnet: 10.89.160.0/24}
+network: {subnet: 10.89.157.0/24}
 nodes:
   fs[1:2]: {}
   bak1: {}

@@ -66,14 +66,15 @@ DATABASE = f"""\
 databases:
   main: {{mode: replication, nodes: [app, ceph1], schemas: [shop]}}
 backup:
-  nodes: [ceph3]
-  store:
-    s3:
-      endpoint: {ENDPOINT}
-      bucket: backups
-      authority: ca.pem
-      access_key_id: ceph_s3_access_key.shop
-      secret_access_key: ceph_s3_secret_key.shop
+  nodes: [ceph3, ceph2]
+  stores:
+    ceph3:
+      s3:
+        endpoint: {ENDPOINT}
+        bucket: backups
+        authority: ca.pem
+        access_key_id: ceph_s3_access_key.shop
+        secret_access_key: ceph_s3_secret_key.shop
 """
 PACEMAKER = """\
 pacemaker:
@@ -310,7 +311,6 @@ def test_a_database_is_restored_from_the_gateway(ceph: Stack) -> None:
     (ceph.folder / "ca.pem").write_text(ceph.on("app", "cat /root/ca.pem"))
     if "databases" not in ceph.workspace.topology.model_fields_set:
         edit(ceph, "\nceph:\n", f"\n{DATABASE}ceph:\n")
-    assert "all backups are in this cluster's own Ceph" in cluster("validate", ceph.folder).err
     run(ceph, "up", "--no-verify")
     wait_for("the first backup", lambda: "full:main" not in ceph.on("ceph3", "systemctl list-jobs"), SECONDS, 2)
     ceph.on("app", "mariadb -e 'CREATE OR REPLACE TABLE shop.orders (id INT PRIMARY KEY) SELECT 42 AS id'")

@@ -96,7 +96,8 @@ def backup_tables(document: Document) -> Group:
 def unsaved_lines(rows: Sequence[Mapping[str, str]]) -> Iterator[str]:
     """Yield a line for each reason why stores have no backup."""
     for why in dict.fromkeys(row["why"] for row in rows):
-        yield f"no backup of {', '.join(f'{row["kind"]} {row["name"]}' for row in rows if row['why'] == why)}: {why}"
+        stores = ", ".join(f"{row['kind']} {row['name']}" for row in rows if row["why"] == why)
+        yield f"no backup of {stores}: {why}"
 
 
 def node_tables(node: str, entry: Document) -> Iterator[Columns | Text]:

@@ -429,10 +429,10 @@ def restore_file_set(rebuilt: RebuiltCluster, name: str, rows: Sequence[Mapping[
         resume_backups(rebuilt, name)
         return "is not needed for a rebuild, and was not restored"
     request = RestoreRequest(name, node=rebuilt.store.node, yes=True)
-    result = filesets.restore_in_place(rebuilt.workspace, name, request, absent=True).result
+    outcome = filesets.restore_in_place(rebuilt.workspace, name, request, absent=True)
     resume_backups(rebuilt, name)
-    if store and result["nodes"]:
-        return f"was restored from {', '.join(dict.fromkeys(result['copies'].values()))}"
+    if store and outcome.result["nodes"]:
+        return f"was restored from {', '.join(dict.fromkeys(outcome.result['copies'].values()))}"
     if store:
         return f"has data, and was not changed; to replace it: cluster restore {name} --to cluster"
     return f"were restored where they were missing; existing files were not changed, see: cluster backups {name}"

@@ -91,8 +91,11 @@ RESTIC_STEPS = """\
                                                                 FILE contains the recovery key. The topology is
                                                                 extracted to cluster/, and all passwords and
                                                                 certificate authorities to secrets.yml
-  restic dump --tag whole,files:NAME,node:NODE latest /NAME.files.tar | tar -x
-                                                                extracts the file set NAME of a node
+  restic snapshots --tag whole,files:NAME                       lists the backups of the file set or store NAME
+  restic dump ID /NAME.files.tar | tar -x                       extracts a full backup
+  restic dump ID /NAME.changes.tar > changes.tar                a later backup has all changes since that one;
+  tar -xOf changes.tar .cluster-deleted | xargs -0r rm -rf --   these two commands apply them
+  tar -xf changes.tar --exclude .cluster-deleted
 """
 BUCKET_STEPS = """\
   For a repository in a bucket, set RESTIC_REPOSITORY=s3:https://... and provide the credentials:

@@ -97,7 +97,8 @@ def kinds_by_backup(topology: Topology) -> dict[str, tuple[Kind, ...]]:
 def last_runs(report: Mapping[str, Any], database: str, now: float, run_kinds: tuple[Kind, ...]) -> BackupRow:
     """Return the last run of each kind of backup job, for one database or file set."""
     runs_by_kind = report.get("databases", {}).get(database, {})
-    since = report.get("since")
+    starts = [report.get("since"), *(runs.get("since") for runs in runs_by_kind.values())]
+    since = max((start for start in starts if start is not None), default=None)
     row: BackupRow = {}
     for kind in run_kinds:
         row[kind] = last_run(runs_by_kind.get(kind, {}), now)

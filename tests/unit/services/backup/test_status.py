@@ -78,14 +78,15 @@ def test_old_and_failed_backups_of_files_are_reported() -> None:
     files = parse((ROOT / "tests/golden/inventories/backup-files.yml").read_text())
     databases = {
         "main": {kind: success(60) for kind in ("copies", "binlogs", "proof")},
-        "site": {"files": success(200_000)},
+        "site": {"files": success(200_000), "proof": success(60)},
     }
     databases["cluster"] = {"own": success(60)}
     databases["mail"] = {"files": success(60, bad={"at": NOW, "why": "web1 does not answer"})}
+    databases["mail"]["proof"] = {"since": NOW - 60}  # expected only since then, so it is not overdue
     status = describe_backups(
         files, {"bak1": Outcome(0, json.dumps({"since": 0, "databases": databases}), "")}, NOW
     )
-    assert list(status["site"]["bak1"]) == ["files", "watched_seconds"]
+    assert list(status["site"]["bak1"]) == ["files", "proof", "watched_seconds"]
     assert list(problems(files, status, REACHABLE)) == [
         ("bak1: the last backup of site is 2 d old", "cluster backup run site"),
         ("bak1: the last backup of mail failed: web1 does not answer", "cluster backup run mail"),
