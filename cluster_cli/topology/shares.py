@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field, PlainSerializer
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.databases import SecondSite
 from cluster_cli.topology.fields import (
@@ -112,7 +113,7 @@ class Share(Model):
 
     engine: Literal["glusterfs", "cephfs"] = Field(
         default="glusterfs",
-        description="What stores the files. `cephfs` needs the section `ceph`, and has only the field `mount`.",
+        description="What stores the files. `cephfs` needs the section `ceph`, and has no `nodes`, `nfs` or second site.",
     )
     nodes: NodeList = Field(
         default=(),
@@ -130,6 +131,7 @@ class Share(Model):
         description="Makes this share a read-only copy of another share. This share can later be promoted to "
         "accept the writes instead.",
     )
+    backup: BackupChoice = None
 
     @property
     def members(self) -> tuple[str, ...]:

@@ -70,8 +70,6 @@ playbooks:
 
 backup:
   nodes: [ops1]
-  files:
-    wiki-files: {nodes: [web1], paths: [/srv/uploads]}
 
 monitoring:
   nodes: [ops1]

@@ -101,11 +101,11 @@ class CoordinationData(Data):
 
 class ShareData(Data):
     def write(self, value: str) -> None:
-        self.stack.on(self.members.nodes[0], f"echo {value} | dd of=/srv/{self.name}/shop/test conv=fsync")
+        self.stack.on(self.members.nodes[0], f"echo {value} | dd of=/srv/{self.name}/test conv=fsync")
 
     def read(self, node: str) -> str:
         """Read the node's own replica, because a mount would also use the replicas of other nodes."""
-        return self.stack.on(node, f"cat /var/lib/cluster-shares/{self.name}/brick/shop/test")
+        return self.stack.on(node, f"cat /var/lib/cluster-shares/{self.name}/brick/test")
 
 
 class HadoopData(Data):

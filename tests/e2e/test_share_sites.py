@@ -322,6 +322,6 @@ def test_the_second_site_can_be_removed_unless_it_is_active(sites):
     assert "is only a copy of uploads-west" in cluster("up", sites.stack.folder, "--yes").err
     (sites.stack.folder / "topology.yml").write_text(TWO_SITES)
     sites.run("site", "switch", "east")
-    sites.up(ONE_SITE)
+    sites.up(ONE_SITE, "--accept-loss", "shares.uploads-west")
     assert sites.is_writable("east")
     sites.stack.on("west1", "test -s /var/lib/cluster-shares/uploads-west/brick/kinds/file")

@@ -9,11 +9,13 @@ from cluster_cli.services.shares.alerts import alerts
 from cluster_cli.services.shares.clients import client_settings
 from cluster_cli.services.shares.drills import drills
 from cluster_cli.services.shares.frontends import frontends
+from cluster_cli.services.shares.holdings import holdings
 from cluster_cli.services.shares.listeners import listeners
 from cluster_cli.services.shares.members import members
 from cluster_cli.services.shares.precheck import PRECHECK
 from cluster_cli.services.shares.rules import RULES
 from cluster_cli.services.shares.status import STATUS
+from cluster_cli.services.shares.stores import stores
 from cluster_cli.services.shares.variables import (
     BRICK_METRICS,
     CERTIFICATE,
@@ -110,6 +112,8 @@ SHARES = Service(
     certificates=certificates,
     client_settings=client_settings,
     members=members,
+    holdings=holdings,
+    stores=stores,
     alerts=alerts,
     dashboards="cluster_cli.services.shares.dashboards",
     drills=drills,
@@ -120,5 +124,7 @@ SHARES = Service(
     needs=("certificates", "ceph"),
     accounts=lambda topology: [SystemAccount("gluster", "shares")] if gluster_shares(topology) else [],
     data_folders={BRICKS_DIRECTORY: "the files of shares", "/var/lib/glusterd": "the definitions of shares"},
+    backed_up=(BRICKS_DIRECTORY,),
+    not_backed_up={"/var/lib/glusterd": "`cluster up` creates the definitions again from the topology"},
     data_advice=DATA_ADVICE,
 )

@@ -12,6 +12,7 @@ from cluster_cli.topology.shares import Share
 from cluster_cli.topology.site_pairs import share_pair_of
 
 CERTIFICATE = "glusterfs"
+BACKUP_MOUNTS = "/run/cluster-share-backups"
 SERVER_UNIT, NFS_UNIT = "glusterd", "cluster-nfs"
 BRICK_METRICS, MOUNT_METRICS = "/run/cluster-share-copies/copies.prom", "/run/cluster-share-mounts/mounts.prom"
 
@@ -36,11 +37,25 @@ def connected_nodes(topology: Topology) -> tuple[str, ...]:
 
 def mounts(topology: Topology, node: str) -> dict[str, tuple[str, Share]]:
     """Return (mount point, share) for each share that a node mounts, by the share's name."""
-    return {
-        name: (share.mount.path, share)
-        for name, share in topology.shares.items()
-        if share.mount and node in share.mount.nodes
-    }
+    found = {}
+    for name, share in topology.shares.items():
+        path, readers = backup_mount(topology, name)
+        if share.mount and node in share.mount.nodes:
+            found[name] = share.mount.path, share
+        elif topology.backup and share.backup is not False and node in readers:
+            found[name] = path, share
+    return found
+
+
+def backup_mount(topology: Topology, name: str) -> tuple[str, tuple[str, ...]]:
+    """Return the mount point through which a share is backed up, and the nodes on which it is read.
+
+    If no node but a backup node mounts the share, its own nodes mount it, in a directory that only root can enter.
+    """
+    share, backup_nodes = topology.shares[name], topology.backup.nodes if topology.backup else ()
+    if share.mount and (clients := tuple(node for node in share.mount.nodes if node not in backup_nodes)):
+        return share.mount.path, clients
+    return f"{BACKUP_MOUNTS}/{name}", tuple(node for node in share.nodes if node not in backup_nodes)
 
 
 def node_addresses(address_of: Mapping[str, str], nodes: Iterable[str]) -> Iterator[str]:
@@ -99,6 +114,7 @@ def share_mounts_vars(topology: Topology, node: str) -> dict[str, Any]:
         "share_mounts_list": [
             {"name": name, "path": path, "servers": list(node_addresses(address_of, share.members))}
             | (ceph_client if share.engine == "cephfs" else {})
+            | ({"private": True} if path.startswith(BACKUP_MOUNTS) else {})
             for name, (path, share) in node_mounts.items()
         ],
     }

@@ -125,7 +125,7 @@ system:
 
 time:
   servers: [lb1, lb2] # nodes that serve time to the others
-  # upstream: [ntp1.example.com, ntp2.example.com] # external time servers; without any, the clocks agree but drift
+  # upstream: [ntp1.example.com, ntp2.example.com] # external time servers; default: the sources that these machines had
 
 load_balancers:
   edge:
@@ -307,6 +307,7 @@ shares: # files that several nodes read and write
     # nfs: {through: files, networks: [192.0.2.0/24]} # for clients outside the cluster
     # The load balancer in `through` must have exactly one virtual IP.
     # For Kerberos, add this to `nfs`: kerberos: {principal: nfs/files.example.org@EXAMPLE.ORG, keytab: nfs_keytab}
+    # backup: false # default: backed up, if the topology has a section `backup`
 
 # ceph: # shares, block devices and S3 on the disks of several nodes; `cluster init --template ceph` has a lab
 #   monitors: [store1, store2, store3]

@@ -28,3 +28,6 @@ argument_specs:
           user:
             type: str
             description: The node's name as a client of Ceph.
+          private:
+            type: bool
+            description: Whether only root can enter the missing parent directories of `path`, which the mount creates.

@@ -17,12 +17,6 @@ shares:
     nfs: {through: files, networks: [10.89.229.0/24]}
     mount: {path: /srv/uploads, nodes: [n1, n2]}
 
-backup:
-  nodes: [n3]
-  files:
-    uploads: {nodes: [n2], paths: [/srv/uploads/shop]} # a mount point cannot be restored in place
+backup: {nodes: [n3]}
 
 monitoring: {nodes: [n3], interval: 5s}
-
-playbooks:
-  folder: {file: files/folder.yml, after: shares}
