@@ -1,4 +1,4 @@
-"""Apply the settings to the volumes of GlusterFS's storage pool. One node does this for the whole pool."""
+"""Apply the settings to the volumes of GlusterFS's storage pool. Any member does this for the whole pool."""
 
 import time
 from contextlib import suppress
@@ -8,7 +8,7 @@ from cluster_node.base.waiting import wait_for
 from cluster_node.glusterfs.changes import PROBE, REPLACE, Change, plan_changes
 from cluster_node.glusterfs.command import gluster
 from cluster_node.glusterfs.copies import is_healing, offline_obstacle
-from cluster_node.glusterfs.pool import connected_members, list_members
+from cluster_node.glusterfs.pool import connected_members, is_reachable, list_members
 from cluster_node.glusterfs.settings import Settings
 from cluster_node.glusterfs.volumes import list_volumes
 
@@ -18,8 +18,12 @@ EXISTS_ERROR, BRICK_IN_USE_ERROR = "already exists", "already part of a volume"
 
 
 def pending_changes(settings: Settings) -> list[Change]:
-    """Return the changes that are possible now."""
-    return list(plan_changes(settings, {settings.address, *list_members()}, list_volumes()))
+    """Return the changes that are possible now. A node that has yet to join the pool leaves them to a member."""
+    members, volumes = {settings.address, *list_members()}, list_volumes()
+    outside = [address for address in settings.other_peers if address not in members]
+    if not volumes and any(is_reachable(address) and list_volumes(address) for address in outside):
+        return []
+    return list(plan_changes(settings, members, volumes))
 
 
 def list_changes(settings: Settings) -> None:

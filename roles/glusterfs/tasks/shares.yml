@@ -14,7 +14,7 @@
   ansible.builtin.command:
     cmd: "{{ __glusterfs_with_umask }} {{ __glusterfs_command }} {{ 'list' if ansible_check_mode else 'apply' }}"
     removes: "{{ __glusterfs_program }}" # the program is missing when `cluster plan` runs before the first `cluster up`
-  run_once: true # one node makes the changes for the whole pool
+  throttle: 1 # the first member of the pool makes all changes; a new node is no member yet
   register: __glusterfs_apply_result
   check_mode: false # runs in check mode too, but then only lists the changes
   changed_when: __glusterfs_apply_result.stdout | default('') | length > 0 # the program prints what it changed

@@ -6,6 +6,8 @@ import pytest
 
 from cluster_node.base.errors import RefusedError
 from cluster_node.glusterfs import apply
+from cluster_node.glusterfs.settings import Settings, Share
+from cluster_node.glusterfs.volumes import Volume
 
 
 def wait(monkeypatch: pytest.MonkeyPatch, counts: list[int], *, healing: bool = False) -> None:
@@ -26,3 +28,14 @@ def test_healing_may_take_long(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_the_wait_ends_without_progress(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(RefusedError, match="1 files are not yet healed, and nothing changed"):
         wait(monkeypatch, [1] * 100)
+
+
+def test_a_new_node_leaves_the_changes_to_a_member_of_the_pool(monkeypatch: pytest.MonkeyPatch) -> None:
+    settings = Settings("new", ["new", "b", "c"], [Share("uploads", "/uploads", ["new", "b", "c"], False, {})])
+    volumes = {"b": {"uploads": Volume(True, ("a:/brick", "b:/brick", "c:/brick"), {})}}
+    monkeypatch.setattr(apply, "list_members", dict)
+    monkeypatch.setattr(apply, "is_reachable", lambda _: True)
+    monkeypatch.setattr(apply, "list_volumes", lambda host="": volumes.get(host, {}))
+    assert apply.pending_changes(settings) == []
+    volumes.clear()
+    assert "create share uploads" in dict(apply.pending_changes(settings))
