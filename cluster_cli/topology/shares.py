@@ -113,7 +113,7 @@ class Share(Model):
 
     engine: Literal["glusterfs", "cephfs"] = Field(
         default="glusterfs",
-        description="What stores the files. `cephfs` needs the section `ceph`, and has no `nodes`, `nfs` or second site.",
+        description="What stores the files. `cephfs` needs the section `ceph`, and has only `mount` and `backup`.",
     )
     nodes: NodeList = Field(
         default=(),
