@@ -24,7 +24,7 @@ REPLACED_ARCHIVE = re.compile(r"/usr/(?:share|lib)/.+\.jar \(deleted\)")
 NEEDS_REBOOT = "uses replaced files until the next reboot"
 REFUSED = "may be requested by dependency only"  # systemd's error for a unit with RefuseManualStop, such as auditd
 LOGINS = "logins"  # stands for the processes outside system services
-UNIT = re.compile(r"/([^/]+\.service)$")
+UNIT = re.compile(r"/([^/]+\.(?:service|mount))$")  # the client of a FUSE mount runs in the mount's unit
 NEVER_RESTARTED = re.compile(
     r"dbus|systemd-logind|user@|getty@|apt-daily|dnf-|firewalld"
     # Networks: restarting these services takes interfaces and tunnels down.

@@ -66,3 +66,9 @@ def test_only_a_failed_restart_shows_the_messages_of_systemd(tmp_path, monkeypat
     monkeypatch.setenv("PATH", str(tmp_path))
     assert restart_outdated.restart("a.service") == (code == 0)
     assert ("a.socket: Address in use" in capsys.readouterr().out) == (code == 1)
+
+
+def test_a_replaced_fuse_client_is_named_as_a_reason_to_reboot(monkeypatch, capsys):
+    monkeypatch.setattr(restart_outdated, "read_text", lambda _: "0::/system.slice/srv-files.mount\n")
+    assert restart_outdated.restart(restart_outdated.process_unit("42"))
+    assert capsys.readouterr().out == f"srv-files.mount: {restart_outdated.NEEDS_REBOOT}\n"
