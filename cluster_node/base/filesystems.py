@@ -6,7 +6,7 @@ import tempfile
 from typing import Any
 
 from cluster_node.base.commands import command_output, run
-from cluster_node.base.disks import describe_disk
+from cluster_node.base.disks import describe_disk, may_be_ours
 from cluster_node.base.errors import RefusedError
 
 Row = dict[str, Any]
@@ -23,9 +23,15 @@ def is_empty(row: Row) -> bool:
         raise RefusedError(f"{device} {disk['obstacle']}, and was not changed; see: lsblk")
     if disk["signatures"]:
         found = " and ".join(f"{kind} {uuid}".strip() for kind, uuid in disk["signatures"])
+        is_ours = any(uuid == row["uuid"] or may_be_ours(kind, uuid) for kind, uuid in disk["signatures"])
         raise RefusedError(
             f"{device} has {found} on it, and was not changed. To mount a file system with its data, set its "
-            f"`type` and `uuid`. To destroy the data, run on this node: wipefs --all {device}"
+            "`type` and `uuid`. "
+            + (
+                "It may be this cluster's: if a name or a disk has changed in the topology, put that back"
+                if is_ours
+                else f"To destroy the data, run on this node: wipefs --all {device}"
+            )
         )
     return True
 

@@ -19,10 +19,10 @@ from pathlib import Path
 from typing import Any
 
 from cluster_node.base.commands import command_output, run, systemctl
+from cluster_node.base.disks import SBD_MAGIC
 from cluster_node.base.errors import RefusedError
 
 DROP_IN = Path("/etc/systemd/system/sbd.service.d/50-cluster.conf")
-MAGIC = b"SBD_SBD_"
 MIB = 1 << 20
 MIN_BYTES, HEAD_BYTES, TAIL_BYTES = 4 * MIB, 1024 * MIB, 16 * MIB  # sbd itself writes only to the first 2 MiB
 WAIT_PROPERTY = ("crm_attribute", "--type", "crm_config", "--name", "stonith-watchdog-timeout")
@@ -35,14 +35,14 @@ def is_initialised(disk: str) -> bool:
     try:
         with Path(disk).open("rb") as file:
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)  # another node may have written to it
-            if file.read(len(MAGIC)) == MAGIC:
+            if file.read(len(SBD_MAGIC)) == SBD_MAGIC:
                 return True
             size = file.seek(0, os.SEEK_END)
             for offset in {*range(0, min(size, HEAD_BYTES), MIB), *range(max(0, size - TAIL_BYTES), size, MIB)}:
                 if os.pread(file.fileno(), MIB, offset).strip(b"\0"):
                     raise RefusedError(
-                        f"{disk} holds data, and was not changed. Give sbd another disk; or, if nobody needs the "
-                        f"data, erase it: dd if=/dev/zero of={disk} bs=1M oflag=direct"
+                        f"{disk} holds data, and was not changed. Another node may be using it. Give sbd a disk "
+                        "that holds only zeros"
                     )
     except OSError as error:
         raise RefusedError(f"{disk} cannot be read: {error.strerror}. Every member needs sbd's disks") from None

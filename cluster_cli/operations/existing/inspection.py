@@ -125,7 +125,8 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
         systems = reports["releases"]
         preparations = {node: releases.preparations(workspace.topology, node, systems[node]) for node in systems}
         without_python = tuple(node for node in systems if systems[node].get("lacks_python"))
-        new_disks = disks.new_disks(uses, reports.get("disks", {}), accepted)
+        all_uses = disks.declared_disks(workspace.topology)
+        new_disks = disks.new_disks(uses, reports.get("disks", {}), accepted, all_uses)
         return Inspection(
             tuple(replaced),
             initial_data,

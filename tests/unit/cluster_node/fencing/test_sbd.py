@@ -29,7 +29,7 @@ def test_a_disk_with_any_data_is_refused(tmp_path: Path, offset: int) -> None:
 
 
 def test_a_disk_of_sbd_is_recognised(tmp_path: Path) -> None:
-    assert sbd.is_initialised(disk(tmp_path / "disk", 8 * sbd.MIB, 0, sbd.MAGIC))
+    assert sbd.is_initialised(disk(tmp_path / "disk", 8 * sbd.MIB, 0, sbd.SBD_MAGIC))
 
 
 def test_a_missing_or_tiny_disk_is_refused(tmp_path: Path) -> None:

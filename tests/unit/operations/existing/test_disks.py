@@ -1,6 +1,7 @@
 """A disk with any signature is erased only if the user names it."""
 
 from typing import Any
+from uuid import NAMESPACE_URL, uuid5
 
 import pytest
 
@@ -30,7 +31,7 @@ def test_a_disk_that_is_set_up_or_left_out_of_the_run_is_not_new() -> None:
     assert new_disks([USE], {}) == ()
 
 
-@pytest.mark.parametrize("signature", [["ext4", "1"], ["gpt", ""], ["drbd", "c2"]])
+@pytest.mark.parametrize("signature", [["ext4", "1"], ["gpt", ""], ["ceph_bluestore", "f2"]])
 def test_other_data_needs_the_name_of_exactly_that_disk(signature: list[str]) -> None:
     found = inspect(disk(signature))
     with pytest.raises(ClusterError) as raised:
@@ -50,3 +51,27 @@ def test_two_names_of_one_disk_are_refused() -> None:
     with pytest.raises(ClusterError) as raised:
         new_disks([USE, other], {"n1": {USE.device: disk(), other.device: disk()}})
     assert raised.value.why == "it is also the disk of DRBD resource data"
+
+
+DERIVED, CHOSEN = str(uuid5(NAMESPACE_URL, "a former name")), "0f6c1d52-7c1e-4b7a-9a43-5d0e8f2b6c11"
+MOUNT = DiskUse("n1", "/dev/sdb", "the directory /srv/a", ("xfs", CHOSEN))
+OSD = DiskUse("n2", "/dev/sdc", "Ceph", ("ceph_bluestore", ""), uuid_secret="fsid")
+
+
+@pytest.mark.parametrize(
+    ("use", "signatures", "advice"),
+    [
+        (USE, [["ext4", "1"], ["drbd", "c2"]], "put that back"),
+        (MOUNT, [["sbd", ""]], "put that back"),
+        (MOUNT, [["ext4", DERIVED]], f"set `type: ext4` and `uuid: {DERIVED}`"),
+        (MOUNT, [["ext4", CHOSEN]], "set `type: ext4`"),
+        (MOUNT, [["ceph_bluestore", "f1"]], "this cluster's data for Ceph"),
+    ],
+)
+def test_nothing_advises_erasing_the_clusters_data(use: DiskUse, signatures: list[list[str]], advice: str) -> None:
+    found = new_disks([use], {"n1": {"/dev/sdb": disk(*signatures)}}, {"fsid": ["f1"]}, [use, OSD])
+    with pytest.raises(ClusterError) as raised:
+        require_named(found, [])
+    assert advice in raised.value.hint
+    assert "erase" not in raised.value.hint + found[0].action
+    require_named(found, ["n1:/dev/sdb"])
