@@ -23,6 +23,7 @@ ON, OFF, TIMED_OUT, MISSING = 0, 2, 124, 127  # exit codes of an agent
 SECONDS, SWITCH_SECONDS = 30, 360
 REFUSAL_SECONDS = 12  # a call that fails later than this has waited for an answer
 AT_ONCE = 8
+WITHOUT_STATE = ("fence_heuristics_ping", "fence_dummy")  # their `status` asks no device
 Device = dict[str, Any]  # an item of the variable `fencing_devices`
 
 
@@ -85,8 +86,11 @@ def ask(device: Device, node: str, running: list[str]) -> tuple[bool, str]:
     """Return whether a device's answer about a node is good, and the answer in words."""
     plug, start = device["plugs"][node], time.monotonic()
     code, errors = call(device, action="status", plug=plug)
+    knows_state = "Unrecognised action" not in errors and device["agent"] not in WITHOUT_STATE
     if "Unrecognised action" in errors:  # some agents, such as fence_kdump, know no state
         code, errors = call(device, action="monitor")
+    if code == ON and not knows_state:
+        return True, f"answers, but cannot tell whether {node} has power"
     if code == OFF and node in running:
         return False, f"says that {node} is off, but it runs: the address or plug may be another machine's"
     if code in (ON, OFF):

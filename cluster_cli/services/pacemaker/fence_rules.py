@@ -8,12 +8,16 @@ from ipaddress import ip_address
 from cluster_cli.base.addresses import is_address
 from cluster_cli.services.pacemaker.corosync import device_timeouts
 from cluster_cli.services.pacemaker.fence_devices import (
+    GATES,
     IPMI,
     REDFISH,
     SBD,
     SCSI,
+    UNFENCING_AGENTS,
     WATCHDOG,
     WITHOUT_POWER_SWITCH,
+    WITNESSES,
+    Device,
     devices,
     fencing_of,
     sbd_seconds,
@@ -31,7 +35,7 @@ PATH = ("pacemaker", "fencing")
 SECRET_PARAMETER = re.compile(r"(.*_)?(password|passwd|secret|secret_key|token|api_?key|community|kg)")
 REFUSED_OPTIONS = {
     **dict.fromkeys(("verbose", "verbose_level"), "it would write passwords to the logs"),
-    **dict.fromkeys(("action", "pcmk_reboot_action"), "set `action` in `fencing`"),
+    **dict.fromkeys(("action", "pcmk_reboot_action", "pcmk_off_action"), "set `action` in `fencing`"),
     **dict.fromkeys(("pcmk_host_list", "pcmk_host_map", "pcmk_host_check"), "set `nodes` or `plugs`"),
     **dict.fromkeys(("plug", "port"), "set `plugs`; a network port is `ipport`"),
 }
@@ -43,31 +47,52 @@ def rules(topology: Topology) -> Iterator[Problem]:
         for rule in (check_members, check_controllers, check_agents, check_names, check_levels, check_sbd):
             yield from rule(topology)
         yield from check_scsi(topology.pacemaker)
+        yield from check_reservations(topology, topology.pacemaker)
 
 
 def check_scsi(pacemaker: Pacemaker) -> Iterator[Problem]:
     """Check that reservations protect every file system, wherever they count as a success alone."""
     fencing, protected = pacemaker.fencing, pacemaker.lun_devices
     others = [name for name, group in pacemaker.groups.items() if group.filesystem and name not in protected]
+    gates = {name for name, row in fencing.agents.items() if row.agent in GATES}
     if fencing.scsi and not pacemaker.groups:
         yield Problem(PATH[:1], "`fencing.scsi` needs a group with a LUN", "add one, or remove `scsi`")
     elif fencing.scsi and not protected:
         hint = "give a group `filesystem: {lun: NAME, ...}`, or remove it"
         yield Problem((*PATH, SCSI), "none of the groups has a LUN on which a member could be locked out", hint)
-    elif fencing.scsi and others and (not fencing.levels or (SCSI,) in fencing.levels):
+    elif fencing.scsi and others and (not fencing.levels or {SCSI} in ({*it} - gates for it in fencing.levels)):
         message = f"a member that is locked out of the LUNs could still write to the file system of {others[0]}"
         yield Problem((*PATH, SCSI), message, "fence by power or with sbd instead")
 
 
+def check_reservations(topology: Topology, pacemaker: Pacemaker) -> Iterator[Problem]:
+    """Check that SCSI reservations in `agents` do not count as a success for DRBD or Ceph, which ignore them."""
+    agents, disks = {row.name: row.agent for row in devices(topology)}, pacemaker.groups.items()
+    exposed = [
+        name for name, group in disks if group.filesystem and (group.filesystem.drbd or group.filesystem.rbd)
+    ]
+    for level in (pacemaker.fencing.levels or [(name,) for name in agents]) if exposed else ():
+        acting = [name for name in level if agents.get(name) not in GATES]
+        is_weak = all(agents.get(name) in UNFENCING_AGENTS for name in acting)
+        if is_weak and (own := [name for name in acting if name in pacemaker.fencing.agents]):
+            message = (
+                f"a member that is locked out of SCSI disks could still write to the file system of {exposed[0]}"
+            )
+            yield Problem((*PATH, "agents", own[0]), message, "fence by power or with sbd instead")
+
+
 def check_members(topology: Topology) -> Iterator[Problem]:
-    """Check that every member can be fenced."""
+    """Check that every member has a device that can cut it off."""
     members, _ = fencing_of(topology)
-    covered = {node for device in devices(topology) for node in device.plugs}
+    able = (device for device in devices(topology) if device.agent not in (*GATES, *WITNESSES))
+    covered = {node for device in able for node in device.plugs}
     if lacking := [node for node in members if node not in covered]:
         is_emulated = topology.traits.emulates_controllers
+        idle = next((device.agent for device in devices(topology) if lacking[0] in device.plugs), "")
         yield Problem(
             PATH,
-            f"no device can fence {', '.join(lacking)}, so `pacemaker` could run a resource on two nodes",
+            f"no device can fence {', '.join(lacking)}, so `pacemaker` could run a resource on two nodes"
+            + (f"; {idle} cuts no node off" if idle else ""),
             "write `fencing: {ipmi: {}}`"
             if is_emulated
             else "list each member in `ipmi`, `redfish` or `agents`; or use `sbd`",
@@ -161,6 +186,17 @@ def check_names(topology: Topology) -> Iterator[Problem]:
             yield Problem((*PATH, "agents", name), "this name is reserved for a built-in device", "rename it")
 
 
+def advised_levels(found: list[Device]) -> str:
+    """Return `levels` with a level for each device. A gate precedes the device in each level that cuts off."""
+    agents = {device.name: device.agent for device in found}
+    gates = [name for name, agent in agents.items() if agent in GATES]
+    levels = [
+        *([name] for name, agent in agents.items() if agent in WITNESSES),
+        *([*gates, name] for name, agent in agents.items() if agent not in (*GATES, *WITNESSES)),
+    ]
+    return "[" + ", ".join(f"[{', '.join(level)}]" for level in levels or [[*gates, IPMI]]) + "]"
+
+
 def check_levels(topology: Topology) -> Iterator[Problem]:
     """Check that `levels` orders all devices, if a node has several."""
     (members, fencing), found, path = fencing_of(topology), devices(topology), (*PATH, "levels")
@@ -169,6 +205,10 @@ def check_levels(topology: Topology) -> Iterator[Problem]:
     for index, level in enumerate(fencing.levels):
         for name in (name for name in level if name not in names):
             yield Problem((*path, index), f'there is no device "{name}"', did_you_mean(name, names))
+        agents = [device.agent for device in found if device.name in level]
+        if agents and all(agent in GATES for agent in agents):
+            message = f"{agents[0]} cuts no node off, but its success would count as fencing"
+            yield Problem((*path, index), message, f"write `levels: {advised_levels(found)}`")
         for node in members:
             able = [device.name for device in found if device.name in level and node in device.plugs]
             if able and (lacking := [name for name in level if name in names and name not in able]):
@@ -181,7 +221,7 @@ def check_levels(topology: Topology) -> Iterator[Problem]:
         yield Problem(
             PATH,
             f"{several[0]} has several devices, but there are no `levels`",
-            f"to try one after the other: `levels: [{', '.join(f'[{name}]' for name in names)}]`; "
+            f"to try one after the other: `levels: {advised_levels(found)}`; "
             "devices that must all succeed, such as two power supplies, share a level",
         )
     if fencing.sbd and not fencing.sbd.disks and SBD in listed[:-1]:
