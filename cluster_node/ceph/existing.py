@@ -28,6 +28,15 @@ def label(disk: str) -> tuple[str, str]:
     return (found[1].decode(), found[2].decode()) if found else ("", "")
 
 
+def size_of(disk: str) -> int:
+    """Return the size of a disk in bytes; 0 if it cannot be read."""
+    try:
+        with open(disk, "rb") as file:
+            return file.seek(0, os.SEEK_END)
+    except OSError:
+        return 0
+
+
 def is_active(unit: str) -> bool:
     """Return whether a unit runs."""
     return subprocess.run(["systemctl", "is-active", unit], capture_output=True, check=False).returncode == 0
@@ -46,6 +55,7 @@ def describe(disks: list[str]) -> dict[str, Any]:
         "is_foreign": bool(configuration) and not configuration.startswith(b"# Written by cluster"),
         "fsid": read(f"{FOLDER}/fsid").decode(),
         "disk_fsids": [label(disk)[1] for disk in disks],
+        "disks": [{"path": disk, "bytes": size_of(disk), "osd_uuid": label(disk)[0]} for disk in disks],
         "monitor_address": read(f"{FOLDER}/mon/address").decode(),
         "runs_monitor": has_folder and is_active("cluster-ceph-mon"),
         "runs_osds": any(

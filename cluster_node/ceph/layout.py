@@ -81,6 +81,11 @@ def place_nodes(cluster: Row, osd_map: Row, changes: Changes) -> None:
             changes.make(f"{verb} noout for {node}", "ceph", "osd", f"{verb}-group", "noout", node)
 
 
+def is_managed_pool(name: str) -> bool:
+    """Return whether the topology decides a pool's copies. The user may have made other pools."""
+    return name in (IMAGE_POOL, *FILE_POOLS) or name.startswith(DAEMON_POOLS)
+
+
 def set_pools(cluster: Row, osd_map: Row, rule: Row, changes: Changes) -> None:
     """Create the pools and the file system. None is ever deleted."""
     pools = {row["pool_name"]: row for row in osd_map["pools"]}
@@ -95,15 +100,15 @@ def set_pools(cluster: Row, osd_map: Row, rule: Row, changes: Changes) -> None:
         "size": (cluster["replicas"], cluster["replicas"]),
         "crush_rule": (rule["rule_id"], rule["rule_name"]),
     }
-    for name in (name for name in pools if name in (IMAGE_POOL, *FILE_POOLS) or name.startswith(DAEMON_POOLS)):
+    for name in filter(is_managed_pool, pools):
         for key, (value, text) in wanted.items():
             if pools[name][key] != value:
                 changes.make(f"set {key} of {name} to {text}", "ceph", "osd", "pool", "set", name, key, str(text))
 
 
 def capabilities(client: Row) -> dict[str, str]:
-    """Return what a node may do that mounts these `shares`, and perhaps maps `images`."""
-    paths = ", ".join(f"allow rw fsname={FILE_SYSTEM} path=/volumes/{name}" for name in client["shares"])
+    """Return what a node may do that mounts these `shares`, and perhaps maps `images`. Backups take snapshots."""
+    paths = ", ".join(f"allow rws fsname={FILE_SYSTEM} path=/volumes/{name}" for name in client["shares"])
     files = {
         "mon": f"allow r fsname={FILE_SYSTEM}",
         "osd": f"allow rw tag cephfs data={FILE_SYSTEM}",

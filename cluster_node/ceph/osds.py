@@ -29,6 +29,7 @@ from cluster_node.ceph.tools import (
 FOLDERS = f"{FOLDER}/osd"
 OWNER = ("--setuser", "ceph", "--setgroup", "ceph")
 TEBIBYTE = 1 << 40
+EMPTIED = "cluster/emptied"  # below this key, the monitors keep the UUIDs of the OSDs that were removed safely
 
 
 def all_osds() -> list[Row]:
@@ -70,7 +71,9 @@ def create(settings: Row, changes: Changes) -> None:
     """Create an OSD on each empty disk, and start the OSDs."""
     for disk, number in ({} if settings["leaving"] else disk_ids(settings)).items():
         if number is None and not changes.dry:
-            refuse_data(settings, disk)
+            if label(disk)[0] and not objection("config-key", "exists", f"{EMPTIED}/{label(disk)[0]}"):
+                call("wipefs", "--all", "--types", "ceph_bluestore", disk)  # it is back, and has no data
+            refuse_data(disk)
             systemctl("stop", disk_unit(disk))  # the OSD of the disk that was there before
             changes.actions.append(f"create osd.{format_disk(disk)} on {disk}")
         if not is_active(disk_unit(disk)):
@@ -80,13 +83,13 @@ def create(settings: Row, changes: Changes) -> None:
             changes.make("", "systemctl", "restart", disk_unit(disk))
 
 
-def refuse_data(settings: Row, disk: str) -> None:
+def refuse_data(disk: str) -> None:
     """Raise RefusedError unless a disk is empty."""
     found = describe_disk(disk)
     if label(disk)[1] == read_json(SECRETS)["fsid"]:
         raise RefusedError(
-            f"{disk} has an OSD that Ceph has removed. It was not erased. Next: take it out of `osd_disks`, or "
-            f"erase it with: cluster exec -n {settings['node']} -- sudo wipefs --all {disk}"
+            f"{disk} has an OSD of this cluster that the monitors do not know, and may have data. It was not "
+            "changed. Next: take it out of `osd_disks`, or see `Lost monitors` in docs/how-to/ceph.md"
         )
     if reason := found["obstacle"] or (found["signatures"] and f"has {found['signatures'][0][0]} on it"):
         raise RefusedError(f"{disk} {reason}, and was not formatted. Next: cluster plan")
@@ -179,8 +182,10 @@ def purge(row: Row) -> None:
         raise RefusedError(f"{row['name']} was not removed: {reason}. Next: repeat this command")
     for name in (name for name, number in activated().items() if number == row["id"]):
         forget(name)
+    [former] = (osd["uuid"] for osd in ask("osd", "dump")["osds"] if osd["osd"] == row["id"])
     call("ceph", "osd", "down", row["name"], "--definitely-dead")
     call("ceph", "osd", "purge", row["name"], "--force")
+    call("ceph", "config-key", "set", f"{EMPTIED}/{former}", row["name"])
 
 
 def forget(name: str) -> None:

@@ -94,7 +94,17 @@ def metrics(state: Row | None) -> Iterator[str]:
         yield from (f"{key} {state[key]}" for key in ("objects_to_copy", "used_bytes", "total_bytes"))
 
 
+def disk_metrics() -> Iterator[str]:
+    """Yield how full each OSD is. Only an active manager knows that."""
+    with suppress(RefusedError):
+        tree, usage = answers("osd tree", "osd df")
+        nodes = {row["id"]: row["node"] for row in osds.rows_of(tree)}
+        for row in (row for row in usage["nodes"] if row["kb"] and row["id"] in nodes):
+            yield f'osd_used_ratio{{osd="{row["id"]}",node="{nodes[row["id"]]}"}} {row["kb_used"] / row["kb"]:.4f}'
+
+
 def write_metrics(settings: Row) -> None:
     """Write the file for the node exporter."""
-    lines = metrics(describe(settings).get("cluster"))
+    state = describe(settings).get("cluster")
+    lines = (*metrics(state), *(disk_metrics() if state and state["manager"] else ()))
     write_atomically(METRICS_FILE, "".join(f"{METRIC}_{line}\n" for line in lines), durable=False)

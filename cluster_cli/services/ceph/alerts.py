@@ -22,7 +22,7 @@ def alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     yield Alert("CephDataUnavailable", inactive, "critical", f"{summary} of Ceph cannot be read or written", later)
     down = f"min by (osd, node) ({METRIC}_osd_up) == 0"
     yield Alert("CephDiskDown", down, "warning", "osd.<osd> on <node> is down", soon)
-    full = f"max({METRIC}_used_bytes / {METRIC}_total_bytes) > {FULL_RATIO}"
-    yield Alert("CephAlmostFull", full, "warning", "more than three quarters of Ceph's disks are used", later)
+    full, summary = f"max by (osd, node) ({METRIC}_osd_used_ratio) > {FULL_RATIO}", "osd.<osd> on <node>"
+    yield Alert("CephAlmostFull", full, "warning", f"{summary} is more than three quarters full", later)
     checks = f'max by (check) ({METRIC}_check{{check!~"OSD_DOWN|OSD_HOST_DOWN|OSD_FLAGS|PG_AVAILABILITY"}})'
     yield Alert("CephUnhealthy", checks, "warning", "Ceph reports <check>", later)

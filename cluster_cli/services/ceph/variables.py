@@ -43,7 +43,7 @@ def timers(seconds: int) -> dict[str, object]:
     beat = max(1, seconds // 4)
     return {
         "osd_heartbeat_grace": seconds,
-        "osd_heartbeat_interval": beat,
+        "osd_heartbeat_interval": min(beat, 60),  # the most that Ceph accepts
         "osd_mon_report_interval": beat,
         "mon_osd_adjust_heartbeat_grace": "false",  # or the time would grow with each failure
         "mon_warn_on_slow_ping_time": 1000,  # Ceph's default, which would otherwise shrink with the grace
@@ -61,13 +61,20 @@ def timers(seconds: int) -> dict[str, object]:
     }
 
 
+def can_replace_a_site(topology: Topology, ceph: Ceph) -> bool:
+    """Return whether all copies have a place after the loss of some site. By default, Ceph waits for a site."""
+    sites, by_site = osd_sites(topology), failure_domain(topology) == "site"
+    places = {site if by_site else node: site for node, site in sites.items() if topology.nodes[node].osd_disks}
+    return any(sum(it != lost for it in places.values()) >= ceph.replicas for lost in {*sites.values()} - {None})
+
+
 def options(topology: Topology, ceph: Ceph) -> dict[str, dict[str, str]]:
     """Return the options for the monitors' database, by section. The user's come last."""
     ours = {
         "osd_pool_default_size": ceph.replicas,
         "auth_allow_insecure_global_id_reclaim": "false",
         "mon_cluster_log_level": "info",
-        "mds_session_blocklist_on_timeout": "false",  # so that a client that was cut off continues by itself
+        **({"mon_osd_down_out_subtree_limit": "region"} if can_replace_a_site(topology, ceph) else {}),
         **timers(ceph.failure_timeout // SECOND),
         **(LAB_OPTIONS if topology.traits.disposable else {}),
     }

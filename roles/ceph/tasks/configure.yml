@@ -12,6 +12,13 @@
     arguments: "{{ ['manager' if 'mgr' in ceph_daemons else 'other'] + ceph_disks }}"
   register: __ceph_found
 
+- name: Check that the disks have room for the data, before any change
+  cluster.core.run_program:
+    source: "{{ __ceph_source }}"
+    arguments: [room, "{{ ceph_layout | to_json }}", "{{ __ceph_listed_disks | to_json }}", early]
+  register: __ceph_room
+  when: ceph_daemons | length > 0 and __ceph_is_first and __ceph_state.fsid | length > 0
+
 - name: Write the configuration, the keys, the units and the program
   cluster.core.managed_files:
     files: >-

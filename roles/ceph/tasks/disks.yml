@@ -1,4 +1,10 @@
 ---
+- name: Check that the disks have room for the data, if Ceph did not answer before
+  cluster.core.run_program:
+    source: "{{ __ceph_source }}"
+    arguments: [room, "{{ ceph_layout | to_json }}", "{{ __ceph_listed_disks | to_json }}"]
+  when: __ceph_is_first and not __ceph_is_new and __ceph_room.stdout | default('') != 'true'
+
 - name: Create an OSD on each empty disk
   cluster.core.run_program:
     source: "{{ __ceph_source }}"

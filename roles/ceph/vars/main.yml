@@ -25,6 +25,15 @@ __ceph_is_new: >-
   {%- endfor -%}
   {{ signs is not any }}
 
+# The disks of each node that stores data, as far as it was asked. A node that leaves keeps none.
+__ceph_listed_disks: >-
+  {%- set listed = {} -%}
+  {%- for name in ceph_layout.daemons.osd if hostvars[name]['__ceph_found']['stdout'] is defined -%}
+  {%-   set disks = (hostvars[name]['__ceph_found']['stdout'] | from_json).disks -%}
+  {%-   set _ = listed.update({name: [] if name in cluster_leaving_nodes | default([]) else disks}) -%}
+  {%- endfor -%}
+  {{ listed }}
+
 __ceph_settings:
   node: "{{ ceph_node }}"
   address: "{{ ceph_address }}"

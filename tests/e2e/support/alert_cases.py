@@ -570,12 +570,7 @@ CASES: tuple[Case, ...] = (
         "CephDataUnavailable", *single_series("cluster_ceph_placement_groups", 2, 0, state="inactive")[:2], {}, "2"
     ),
     Case("CephDiskDown", *single_series("cluster_ceph_osd_up", 0, 1, node="c1", osd="0")),
-    Case(
-        "CephAlmostFull",
-        {"cluster_ceph_used_bytes": constant(80), "cluster_ceph_total_bytes": constant(100)},
-        {"cluster_ceph_used_bytes": constant(50), "cluster_ceph_total_bytes": constant(100)},
-        {},
-    ),
+    Case("CephAlmostFull", *single_series("cluster_ceph_osd_used_ratio", 0.8, 0.5, node="c1", osd="0")),
     Case(
         "CephUnhealthy",
         {'cluster_ceph_check{check="MON_DOWN"}': constant(1)},

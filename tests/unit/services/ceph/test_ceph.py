@@ -15,6 +15,7 @@ from cluster_cli.render.load import parse
 from cluster_cli.render.node_edits.disks import with_osd_disks
 from cluster_cli.render.node_edits.removing import remove
 from cluster_cli.services.ceph import precheck, service, status
+from cluster_cli.services.ceph.variables import layout
 from cluster_cli.topology.ceph_nodes import failure_domain
 from cluster_cli.topology.templates import render_template
 from cluster_node.ceph import osds
@@ -170,3 +171,18 @@ def test_placement_groups_are_counted_by_what_they_mean_for_clients():
     states = {"active+clean": 8, "active+undersized+degraded": 4, "undersized+peered": 2, "active+recovering": 1}
     pg_map = {"num_pgs": 15, "pgs_by_state": [{"state_name": key, "count": it} for key, it in states.items()]}
     assert groups(pg_map) == {"total": 15, "inactive": 2, "unclean": 7, "moving": 1}
+
+
+@pytest.mark.parametrize(("sites", "replaces"), [("abc", False), ("abcd", True), ("aabc", False), ("aaab", True)])
+def test_a_lost_site_is_replaced_if_the_copies_have_a_place_without_it(sites, replaces):
+    nodes = {
+        f"c{n}": {"address": f"192.0.2.1{n}", "site": site, "osd_disks": [DISK]} for n, site in enumerate(sites)
+    }
+    section = {"monitors": ["c0", "c1", "c2"], "osds": list(nodes)}
+    document = {"name": "a", "provider": "existing", "system": {"release": "trixie"}}
+    topology = parse(
+        json.dumps(document | {"network": {"subnet": "192.0.2.0/24"}, "nodes": nodes, "ceph": section})
+    )
+    options = layout(topology)["options"]["global"]
+    assert (options.get("mon_osd_down_out_subtree_limit") == "region") == replaces
+    assert not [name for name in options if "blocklist" in name]
