@@ -1,6 +1,10 @@
-"""Declare the disks that a service formats. `plan` shows them, and `up` refuses those that hold other data."""
+"""Declare the disks of a service. `validate` refuses a disk with two owners, and `up` one with other data."""
 
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+
+from cluster_cli.topology.disks import WORLDWIDE_NAME, disk_identity
+from cluster_cli.topology.problems import FieldPath, Problem
 
 
 @dataclass(frozen=True)
@@ -28,3 +32,31 @@ class DiskUse:
     def name(self) -> str:
         """Return the name by which the user consents to erasing the disk."""
         return f"{self.node}:{self.device}"
+
+
+@dataclass(frozen=True)
+class DiskClaim:
+    """A field of the topology that gives a block device to an owner, which writes to it.
+
+    Attributes:
+        nodes: The nodes on which `device` is the name of this disk.
+        owner: What writes to it, in messages. Claims with the same owner may share a disk.
+    """
+
+    path: FieldPath
+    nodes: tuple[str, ...]
+    device: str
+    owner: str
+
+
+def double_claims(claims: Iterable[DiskClaim]) -> Iterator[Problem]:
+    """Report each claim of a disk that an earlier one has. A worldwide name means the same disk on all nodes."""
+    earlier: dict[tuple[str, str], list[tuple[str, str]]] = {}
+    for claim in claims:
+        disk, part = disk_identity(claim.device)
+        places = [(node, disk) for node in (("",) if WORLDWIDE_NAME.fullmatch(claim.device) else claim.nodes)]
+        others = (row for place in places for row in earlier.get(place, ()) if row[0] != claim.owner)
+        if other := next((owner for owner, its in others if its == part or not (its and part)), None):
+            yield Problem(claim.path, f"this disk also belongs to {other}", "give each its own disk")
+        for place in places:
+            earlier.setdefault(place, []).append((claim.owner, part))

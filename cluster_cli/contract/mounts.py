@@ -5,11 +5,14 @@ from pathlib import PurePosixPath
 from typing import Any
 from uuid import NAMESPACE_URL, uuid5
 
+from cluster_cli.contract.holdings import Locator
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.contract.stores import Directory
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.mounts import FilesystemSettings
 from cluster_cli.topology.problems import FieldPath, Problem
 
+FILESYSTEM = "file system"  # the kind of these stores
 UNIT_SUFFIXES = (".service", ".socket", ".timer", ".path", ".target")
 # These roles belong to a service with data, but do not use its directories. Most must report a missing disk.
 WITHOUT_DATA = (
@@ -58,6 +61,21 @@ def mount_row(
         "options": settings.options or "",
         "units": sorted({unit if unit.endswith(UNIT_SUFFIXES) else f"{unit}.service" for unit in units}),
     }
+
+
+def mounted_store(
+    name: str, place: FieldPath, node: str, directory: str, settings: FilesystemSettings
+) -> Directory:
+    """Return the store of a file system that one node mounts."""
+    return Directory(
+        name=name, kind=FILESYSTEM, place=place, backup=settings.backup, nodes=(node,), paths=(directory,)
+    )
+
+
+def type_locator(field: str, kind: str) -> Locator:
+    """Return the locator for the type of a file system."""
+    advice = "to change the type, add a second file system, and copy the files"
+    return Locator(field, kind, "the present file system cannot be mounted", advice=advice)
 
 
 def mount_point_problems(path: FieldPath, directory: str) -> Iterator[Problem]:

@@ -19,7 +19,7 @@ from cluster_cli.contract.declarations import (
     SystemAccount,
     Target,
 )
-from cluster_cli.contract.disks import DiskUse
+from cluster_cli.contract.disks import DiskClaim, DiskUse
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.frontends import ServiceFrontend
 from cluster_cli.contract.holdings import Holding
@@ -102,6 +102,7 @@ class Service:
         disks: Returns the disks that the service's roles format.
         holdings: Returns the entries of the topology that name or locate data or work. `up` asks before it
             applies an edit that would drop or hide one.
+        disk_claims: Returns all disks that the service writes to. It also gets invalid topologies.
         members: Returns the service's groups of nodes, and what the loss of a node means for each group. Commands
             such as `cluster upgrade` and `cluster node` use the groups to decide whether a node may be taken out
             of service.
@@ -158,6 +159,7 @@ class Service:
     kernels: Callable[[Topology], Iterable[KernelNeed]] = no_items
     disks: Callable[[Topology], Iterable[DiskUse]] = no_items
     holdings: Callable[[Topology], Iterable[Holding]] = no_items
+    disk_claims: Callable[[Topology], Iterable[DiskClaim]] = no_items
     members: Callable[[Topology], Iterable[Members]] = no_items
     frontends: Callable[[Topology], Iterable[ServiceFrontend]] = no_items
     listeners: Callable[[Topology], Iterable[Listener]] = no_items

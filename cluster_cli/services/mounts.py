@@ -3,18 +3,18 @@
 import re
 from collections.abc import Iterator
 
-from cluster_cli.contract.disks import DiskUse
+from cluster_cli.contract.disks import DiskClaim, DiskUse, double_claims
+from cluster_cli.contract.holdings import Holding, Locator
 from cluster_cli.contract.kernels import KernelNeed
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.mount_status import mount_status
-from cluster_cli.contract.mounts import filesystem_uuid, mount_point_problems, mount_row, overlap
+from cluster_cli.contract.mounts import FILESYSTEM, filesystem_uuid, mount_point_problems, mount_row, overlap
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.contract.stores import Directory
 from cluster_cli.topology.disks import LAB_DISK, UNSTABLE_NAME
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.mounts import Mount
 from cluster_cli.topology.problems import Problem
-
-WORLDWIDE_NAME = re.compile(r"/dev/disk/by-id/(wwn-|scsi-3|dm-uuid-mpath-|nvme-eui\.).+")
 
 
 def mounts(topology: Topology) -> Iterator[tuple[str, str, Mount]]:
@@ -39,16 +39,24 @@ def disks(topology: Topology) -> Iterator[DiskUse]:
         yield DiskUse(node, mount.disk, f"the directory {directory}", (mount.type, uuid))
 
 
-def check_disks(topology: Topology) -> Iterator[Problem]:
-    """Report disks that may be others after a reboot, that a lab lacks, or that would be mounted twice."""
-    owners: dict[tuple[str, str], str] = {}
+def disk_claims(topology: Topology) -> Iterator[DiskClaim]:
+    """Yield the disks, each with its mount as the owner."""
     for node, directory, mount in mounts(topology):
-        path, disk, place = ("nodes", node, "mounts", directory, "disk"), mount.disk, f"{node}:{directory}"
-        other = owners.setdefault(("" if WORLDWIDE_NAME.fullmatch(disk) else node, disk), place)
+        path = ("nodes", node, "mounts", directory, "disk")
+        yield DiskClaim(path, (node,), mount.disk, f"the mount {node}:{directory}")
+
+
+def disks_have_one_owner(cluster: Cluster) -> Iterator[Problem]:
+    """Report the disks of all services that have two owners."""
+    return double_claims(claim for service in cluster.services for claim in service.disk_claims(cluster.topology))
+
+
+def check_disks(topology: Topology) -> Iterator[Problem]:
+    """Report disks that may be others after a reboot, or that a lab lacks."""
+    for node, directory, mount in mounts(topology):
+        path, disk = ("nodes", node, "mounts", directory, "disk"), mount.disk
         if UNSTABLE_NAME.fullmatch(disk):
             yield Problem(path, f"{disk} can be another disk after a reboot", "use its name in /dev/disk/by-id")
-        elif other != place:
-            yield Problem(path, f"this disk is also mounted as {other}", "give each directory its own disk")
         elif topology.traits.chooses_kernels and disk.removeprefix(LAB_DISK) not in topology.nodes[node].disks:
             hint = f"with `disks: {{data: {{size: 1g}}}}`, a node of a lab has {LAB_DISK}data"
             yield Problem(path, f"{node} has no disk {disk}", hint)
@@ -65,6 +73,32 @@ def check_directories(topology: Topology) -> Iterator[Problem]:
             yield Problem(path, f"lies in the mount {outer}", "use directories that lie side by side")
 
 
+def holdings(topology: Topology) -> Iterator[Holding]:
+    """Yield each mount. One that leaves the topology stays mounted. The inspection checks `type` and `uuid`."""
+    for node, directory, mount in mounts(topology):
+        disk = Locator("disk", mount.disk, "the present files are hidden, unless both names mean one disk")
+        yield Holding(f"nodes.{node}.mounts.{directory}", "", (disk,))
+
+
+def stores(topology: Topology) -> Iterator[Directory]:
+    """Yield each directory that is a mount on some nodes. Each of them has its own files there."""
+    nodes: dict[tuple[str, bool | None], list[str]] = {}
+    for node, directory, mount in mounts(topology):
+        blocks = topology.hadoop.directories if topology.hadoop and node in topology.hadoop.datanodes else ()
+        if not any(overlap(directory, folder) for folder in blocks):  # HDFS backs up the files in its blocks
+            nodes.setdefault((directory, mount.backup), []).append(node)
+    for (directory, backup), names in nodes.items():
+        yield Directory(
+            name=re.sub(r"[^a-z0-9]+", "-", directory.lower()).strip("-"),
+            kind=FILESYSTEM,
+            place=("nodes", names[0], "mounts", directory),
+            backup=backup,
+            nodes=tuple(names),
+            paths=(directory,),
+            shared=False,
+        )
+
+
 def members(topology: Topology) -> Iterator[Members]:
     """Yield what is lost with a lab node, whose disks are deleted with it."""
     for name, node in topology.nodes.items() if topology.traits.chooses_kernels else ():
@@ -79,10 +113,14 @@ MOUNTS = Service(
     roles=("mounts",),
     on_node=on_node,
     rules=(check_disks, check_directories),
+    cluster_rules=(disks_have_one_owner,),
     kernels=lambda topology: [
         KernelNeed("a mount", [name for name, node in topology.nodes.items() if node.mounts])
     ],
     disks=disks,
+    disk_claims=disk_claims,
+    holdings=holdings,
+    stores=stores,
     members=members,
     status=(mount_status("mounts", lambda topology, node: topology.nodes[node].mounts),),
 )

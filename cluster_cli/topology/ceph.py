@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field, PlainSerializer
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import (
     SECOND,
@@ -47,6 +48,7 @@ class S3Account(Model):
     """An account of the S3 gateway. Its keys are generated."""
 
     buckets: tuple[BucketName, ...] = Field(default=(), description="Buckets that are created for the account.")
+    backup: BackupChoice = None
 
 
 class Gateway(Model):

@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model
 from cluster_cli.topology.drbd import DevicePath
 from cluster_cli.topology.fields import TextFormat
@@ -42,6 +43,7 @@ class FilesystemSettings(Model):
         description="Your own systemd units that must not start without this file system. The cluster's services "
         "need not be listed.",
     )
+    backup: BackupChoice = None
 
 
 class Mount(FilesystemSettings):

@@ -6,6 +6,7 @@ from typing import Annotated, Literal
 
 from pydantic import BeforeValidator, Field, PlainSerializer
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.drbd import Drbd
 from cluster_cli.topology.fencing import Fencing
@@ -115,6 +116,7 @@ class Filesystem(Model):
     directory: AbsolutePath = Field(description="Mount point.")
     type: Word = Field(default="ext4", description="Type of the file system.")
     options: Word | None = Field(default=None, description="Mount options, separated by commas.")
+    backup: BackupChoice = None
 
     @property
     def source(self) -> str | None:

@@ -63,11 +63,15 @@ def set_accounts(settings: Row, changes: Changes) -> None:
     exists = not changes.dry or "default.rgw.meta" in ask("osd", "pool", "ls")
     names = json.loads(call("radosgw-admin", "user", "list")) if exists else []
     users = {name: json.loads(call("radosgw-admin", "user", "info", f"--uid={name}")) for name in names}
+    existing = json.loads(call("radosgw-admin", "bucket", "list")) if exists else []
     for name, buckets in accounts.items():
         access_key, secret_key = keys.get(name, ("", ""))
         set_account(name, users.get(name), access_key, secret_key, changes)
         owned = json.loads(call("radosgw-admin", "bucket", "list", f"--uid={name}")) if name in users else []
         for bucket in (bucket for bucket in buckets if bucket not in owned):
+            if bucket in existing:
+                move_bucket(bucket, name, users, changes)
+                continue
             changes.actions.append(f"create the bucket {bucket}")
             if not changes.dry:
                 Client(settings["gateway"], GATEWAY_PORT, access_key, secret_key).demand("PUT", f"/{bucket}")
@@ -75,6 +79,24 @@ def set_accounts(settings: Row, changes: Changes) -> None:
         if name not in accounts and user["display_name"] == DISPLAY_NAME and not user["suspended"]:
             text = f"suspend the account {name}; its buckets are kept"
             changes.make(text, "radosgw-admin", "user", "suspend", f"--uid={name}")
+
+
+def move_bucket(bucket: str, name: str, users: dict[str, Row], changes: Changes) -> None:
+    """Give a bucket of another account, with its objects, to the account `name`."""
+    owner = json.loads(call("radosgw-admin", "bucket", "stats", f"--bucket={bucket}"))["owner"]
+    if owner != name and users[owner]["display_name"] != DISPLAY_NAME:
+        raise RefusedError(
+            f"the bucket {bucket} belongs to the account {owner}, which `cluster` did not create. "
+            "Next: use another name"
+        )
+    changes.actions.append(f"give the bucket {bucket} of {owner} to {name}")
+    if owner != name and users[owner]["suspended"]:  # Ceph has suspended its buckets too
+        changes.make("", "radosgw-admin", "user", "enable", f"--uid={owner}")
+        users[owner]["suspended"] = 0
+    if not changes.dry:
+        options = (f"--bucket={bucket}", f"--uid={name}")
+        call("radosgw-admin", "bucket", "chown", *options, seconds=None)  # it visits every object
+        call("radosgw-admin", "bucket", "link", *options)
 
 
 def set_account(name: str, user: Row | None, access_key: str, secret_key: str, changes: Changes) -> None:

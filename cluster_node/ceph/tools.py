@@ -59,7 +59,7 @@ def is_active(name: str) -> bool:
     return systemctl("is-active", "--quiet", name).returncode == 0
 
 
-def call(*args: str, stdin: str = "", seconds: float = SECONDS) -> str:
+def call(*args: str, stdin: str = "", seconds: float | None = SECONDS) -> str:
     """Run a command of Ceph, and return its output. Raises RefusedError. Without a quorum, it would wait."""
     try:
         done = subprocess.run(

@@ -118,10 +118,10 @@ def test_a_change_that_stops_the_group_is_taken_back(lab: Stack) -> None:
         }
 
     edit(lab, break_group)
-    failed = run(lab, "up", code=1)
+    failed = run(lab, "up", "--accept-loss", "pacemaker", code=1)
     assert "The previous configuration is back, and it runs again" in " ".join(failed.err.split())
     edit(lab, lambda section: section["groups"]["web"].pop("filesystem"))
-    run(lab, "up")
+    run(lab, "up", "--accept-loss", "pacemaker.resources.extra")
     assert_served_by(lab, lab.holder(ADDRESS))
     assert "extra" not in lab.status()["pacemaker"]["resources"]
 

@@ -93,13 +93,14 @@ DRBD:
     - "`cluster node replace`"
     - the loss of the secondary or of both nodes
     - failed fencing
+    - a disk whose size is no multiple of 4 KiB, which only a file stands in for
     - a restart of Corosync
     - "`rejoin` of the primary"
   awaits: {drill/drbd: a drain}
 Mounts:
   page: disks
   uses: Debian 12 in user-mode-linux.
-  lacks: [a database on such a disk]
+  lacks: [a database on such a disk, its backup]
   awaits: {drill/disks: a boot without the disk}
 SAN:
   page: san
@@ -111,11 +112,18 @@ SAN:
     - a lock-out at Pacemaker's request
     - a boot without the target
     - adding a LUN
+    - the backup of a LUN
     - the drills `all-paths-cut` and `target-stopped`, whose faults a test causes instead
 Ceph:
   page: ceph
   uses: Labs, with files as the disks of OSDs. A loss of power is a killed container. The alerts get made-up metrics.
-  lacks: [real disks, "`cluster upgrade`", the backup of a share, the recovery of lost monitors]
+  lacks:
+    - real disks
+    - "`cluster upgrade`"
+    - the recovery of lost monitors
+    - the copy of a lost site's data
+    - the eviction of the kernel's client, and a snapshot through it
+    - the backup of an image
   awaits: {drill/ceph: "an image in a group of Pacemaker, and a drill", conformance/ceph: a replaced node}
 Kubernetes:
   page: kubernetes

@@ -15,6 +15,7 @@ from cluster_cli.render.node_edits.references import (
     nodes_element,
 )
 from cluster_cli.render.node_edits.yaml_text import Element, find_key, separator, with_entry
+from cluster_cli.topology.disks import WORLDWIDE_NAME
 from cluster_cli.topology.ranges import RANGE, add_to_address, as_range, expand
 
 # These settings are specific to one machine, so they are not copied to the new node.
@@ -128,9 +129,14 @@ def common_settings(text: str, value: Element) -> dict[str, str]:
             )
             if kept:
                 settings[name] = format_on_one_line(text, replace(setting, entries=kept))
-        elif name not in MACHINE_SETTINGS:
+        elif name not in MACHINE_SETTINGS and not lists_worldwide_disks(setting):
             settings[name] = format_on_one_line(text, setting)
     return settings
+
+
+def lists_worldwide_disks(setting: Element) -> bool:
+    """Return whether a setting lists disks by their worldwide names, which no other machine has."""
+    return not setting.is_map and any(WORLDWIDE_NAME.fullmatch(entry.value.scalar) for entry in setting.entries)
 
 
 def format_on_one_line(text: str, value: Element) -> str:

@@ -17,13 +17,21 @@ def is_in_ceph(topology: Topology, ceph: Ceph, node: str, store: Store) -> bool:
     """Return whether a backup node's repository is in a bucket, a share or an image of this cluster."""
     if store.s3:
         url = urlsplit(store.s3.endpoint)
-        if not ceph.s3 or (url.port or 443) != ceph.s3.port:
+        if not ceph.s3 or (url.port or 443) != ceph.s3.port or ceph.s3.through not in topology.load_balancers:
             return False
         names, addresses = client_names(topology, topology.load_balancers[ceph.s3.through])
         return url.hostname in (*names, *addresses)
     paths = [row.mount.path for row in cephfs_shares(topology).values() if row.mount and node in row.mount.nodes]
     paths += [row.mount.path for row in ceph.images.values() if row.mount and row.mount.node == node]
     return any(PurePosixPath(store.path).is_relative_to(path) for path in paths)
+
+
+def repository_buckets(topology: Topology, ceph: Ceph) -> set[str]:
+    """Return the buckets of this cluster's gateway in which it keeps backups."""
+    stores = {node: topology.backup.store_of(node) for node in topology.backup.nodes} if topology.backup else {}
+    return {
+        store.s3.bucket for node, store in stores.items() if store.s3 and is_in_ceph(topology, ceph, node, store)
+    }
 
 
 def check_own_backups(cluster: Cluster) -> Iterator[Problem]:

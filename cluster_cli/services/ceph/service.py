@@ -3,12 +3,13 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.declarations import Certificate, RestartableUnit, SystemAccount
-from cluster_cli.contract.disks import DiskUse
+from cluster_cli.contract.disks import DiskClaim, DiskUse
 from cluster_cli.contract.kernels import KernelNeed
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.ceph import images
 from cluster_cli.services.ceph.alerts import alerts
+from cluster_cli.services.ceph.holdings import holdings
 from cluster_cli.services.ceph.members import drills, members
 from cluster_cli.services.ceph.network import GATEWAY_NAME, frontends, listeners
 from cluster_cli.services.ceph.own_backups import check_own_backups
@@ -16,6 +17,7 @@ from cluster_cli.services.ceph.precheck import PRECHECK
 from cluster_cli.services.ceph.rules import rules
 from cluster_cli.services.ceph.secrets import FSID, NAME, SECRETS, SECTION
 from cluster_cli.services.ceph.status import STATUS
+from cluster_cli.services.ceph.stores import stores
 from cluster_cli.services.ceph.variables import ceph_vars
 from cluster_cli.topology.ceph_nodes import all_nodes, cephfs_shares, daemons, image_users
 from cluster_cli.topology.model import Topology
@@ -55,6 +57,13 @@ def disks(topology: Topology) -> Iterator[DiskUse]:
                 f"if it has failed: cluster disk replace {node} {disk} NEW, or: cluster disk remove {node} {disk}"
             )
             yield DiskUse(node, disk, "Ceph", ("ceph_bluestore", ""), uuid_secret=FSID, hint=hint)
+
+
+def disk_claims(topology: Topology) -> Iterator[DiskClaim]:
+    """Yield the disks of the OSDs, each with its OSD as the owner."""
+    for node in (node for node in dict.fromkeys(daemons(topology).get("osd", ())) if node in topology.nodes):
+        for index, disk in enumerate(topology.nodes[node].osd_disks):
+            yield DiskClaim(("nodes", node, "osd_disks", index), (node,), disk, f"the OSD {node}:{disk}")
 
 
 def kernels(topology: Topology) -> Iterator[KernelNeed]:
@@ -103,6 +112,9 @@ CEPH = Service(
     rules=(rules, images.rules),
     kernels=kernels,
     disks=disks,
+    disk_claims=disk_claims,
+    holdings=holdings,
+    stores=stores,
     members=members,
     frontends=frontends,
     listeners=listeners,
@@ -120,6 +132,7 @@ CEPH = Service(
     needs=("ntp", "certificates"),
     accounts=lambda topology: [SystemAccount(NAME, NAME)] if topology.ceph else [],
     data_folders={FOLDER: "the maps of Ceph, without which its disks cannot be read"},
+    not_backed_up={FOLDER: "the maps fit only these disks; shares, images and buckets have their own backups"},
     stop_if_removed=(REPORTER, *map(unit, DAEMONS)),
     starts_jointly=True,
     applies_together=True,

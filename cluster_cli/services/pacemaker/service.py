@@ -18,6 +18,8 @@ from cluster_cli.services.pacemaker.configuration import (
     configuration,
     units_on,
 )
+from cluster_cli.services.pacemaker.data import holdings, stores
+from cluster_cli.services.pacemaker.disks import disk_claims
 from cluster_cli.services.pacemaker.drbd import declarations as drbd
 from cluster_cli.services.pacemaker.drbd.rules import rules as drbd_rules
 from cluster_cli.services.pacemaker.drbd.status import STATUS as DRBD_STATUS
@@ -169,6 +171,9 @@ PACEMAKER = Service(
     role_rules=(check_units_are_free,),
     kernels=lambda topology: (*fencing.kernels(topology), *drbd.kernels(topology)),
     disks=drbd.disks,
+    disk_claims=disk_claims,
+    holdings=holdings,
+    stores=stores,
     members=lambda topology: (*members(topology), *drbd.members(topology)),
     listeners=listeners,
     certificates=corosync.certificates,
@@ -191,6 +196,10 @@ PACEMAKER = Service(
     picture=picture,
     precheck=Precheck("pacemaker.members", lambda *_: (), check),
     data_folders={CIB_FOLDER: "the configuration files of Pacemaker", **drbd.DATA_FOLDERS},
+    not_backed_up={
+        CIB_FOLDER: "`up` builds the configuration from the topology",
+        **dict.fromkeys(drbd.DATA_FOLDERS, "it has only the copies that were discarded after a split brain"),
+    },
     needs=("certificates", "shares", "san", "ceph"),
     data_advice={"pacemaker": "To keep its resources, save `cibadmin --query`, and describe them in the topology"},
     waits_for_peers=("corosync-qdevice",),

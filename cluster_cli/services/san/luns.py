@@ -81,6 +81,11 @@ def serial(topology: Topology, name: str) -> str:
     return hashlib.sha256(f"{topology.name}/{name}".encode()).hexdigest()[:25]
 
 
+def wwid(topology: Topology, name: str, lun: Lun) -> str:
+    """Return the worldwide ID of a LUN, as multipath writes it."""
+    return lun.wwid or LIO_PREFIX + serial(topology, name)
+
+
 def number(name: str) -> int:
     """Return the number of a LUN of the cluster's target. Were it to shift, a node would write to another LUN."""
     return zlib.crc32(name.encode()) % MAX_NUMBER + 1

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.contract.disks import DiskClaim
 from cluster_cli.contract.mounts import mount_point_problems, overlap
 from cluster_cli.services.san import luns
 from cluster_cli.topology.addresses import cluster_subnet
@@ -86,19 +87,34 @@ def check_mounts(topology: Topology, san: San) -> Iterator[Problem]:
         others.append(mount.directory)
 
 
+def owners_of(topology: Topology, san: San, name: str) -> list[str]:
+    """Return what writes to a LUN."""
+    mount = san.luns[name].mount
+    return [
+        *([mount.node] if mount else []),
+        *(f"the group {group}" for group in luns.groups_on(topology, name)),
+        *(["sbd"] if lun_device(name) in luns.sbd_disks(topology) else []),
+    ]
+
+
+def disk_claims(topology: Topology) -> Iterator[DiskClaim]:
+    """Yield each LUN that has an owner, under its own name and under its worldwide name."""
+    san = topology.san
+    for name, lun in san.luns.items() if san else ():
+        if san and owners_of(topology, san, name):
+            for device in (lun_device(name), f"/dev/disk/by-id/dm-uuid-mpath-{luns.wwid(topology, name, lun)}"):
+                yield DiskClaim((*SECTION, "luns", name), tuple(topology.nodes), device, "a LUN of `san`")
+
+
 def check_owners(topology: Topology, san: San) -> Iterator[Problem]:
     """Report LUNs that have two owners. A file system that two nodes mount is destroyed."""
-    for name, lun in san.luns.items():
-        owners = [
-            *([lun.mount.node] if lun.mount else []),
-            *(f"the group {group}" for group in luns.groups_on(topology, name)),
-            *(["sbd"] if lun_device(name) in luns.sbd_disks(topology) else []),
-        ]
+    for name in san.luns:
+        owners = owners_of(topology, san, name)
         if len(owners) > 1:
             message = f"{' and '.join(owners)} would write to it at once, which destroys a file system"
             yield Problem((*SECTION, "luns", name), message, "give each its own LUN; to share files, see `shares`")
-    names = {lun_device(name) for name in san.luns}
-    wwids = [lun.wwid[1:] for lun in san.luns.values() if lun.wwid]
+    free = {name: lun for name, lun in san.luns.items() if not owners_of(topology, san, name)}
+    names, wwids = {*map(lun_device, free)}, [lun.wwid[1:] for lun in free.values() if lun.wwid]
     for node, settings in topology.nodes.items():
         for directory, mount in settings.mounts.items():
             if mount.disk in names or any(wwid in mount.disk for wwid in wwids):

@@ -14,7 +14,8 @@ from cluster_cli.contract.picture import Group, Layer, Link, node_line, unit_lin
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
 from cluster_cli.contract.service import Service
 from cluster_cli.services.san import luns
-from cluster_cli.services.san.rules import rules
+from cluster_cli.services.san.data import holdings, stores
+from cluster_cli.services.san.rules import disk_claims, rules
 from cluster_cli.services.san.status import MOUNTS, STATUS
 from cluster_cli.services.san.variables import NODE_SECRET, TARGET_SECRET, on_node
 from cluster_cli.topology.addresses import traffic_addresses
@@ -158,6 +159,9 @@ SAN = Service(
     on_node=on_node,
     rules=(rules,),
     kernels=kernels,
+    disk_claims=disk_claims,
+    holdings=holdings,
+    stores=stores,
     members=members,
     listeners=listeners,
     secrets=SECRETS,
@@ -167,5 +171,6 @@ SAN = Service(
     picture=picture,
     precheck=Precheck("san.existing", lambda *_: (), check),
     data_folders={luns.DATA: "the LUNs of the SAN"},
+    not_backed_up={luns.DATA: "the files on the LUNs are backed up from the nodes that mount them"},
     waits_for_peers=(luns.UNIT,),
 )

@@ -76,7 +76,7 @@ def initiator_role(cluster: Cluster, san: San, node: str) -> Role:
         "san_luns": [
             {
                 "name": name,
-                "wwid": lun.wwid or luns.LIO_PREFIX + luns.serial(topology, name),
+                "wwid": luns.wwid(topology, name, lun),
                 "queues": lun_device(name) not in luns.sbd_disks(topology),
                 "key": reservation_key(node) if is_reserving and luns.groups_on(topology, name) else "",
             }

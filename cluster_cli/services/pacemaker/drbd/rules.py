@@ -38,15 +38,17 @@ def check_nodes(topology: Topology, pacemaker: Pacemaker) -> Iterator[Problem]:
             yield Problem((*path, "nodes"), message, "put both nodes on it")
 
 
+def disk_field(pacemaker: Pacemaker, name: str, node: str) -> FieldPath:
+    """Return the field that names the disk of a node's copy."""
+    return (*SECTION, name, *(("disks", node) if node in pacemaker.drbd[name].disks else ("disk",)))
+
+
 def check_disks(topology: Topology, pacemaker: Pacemaker) -> Iterator[Problem]:
-    """Report disks and numbers that two resources share, and disks that a lab's node does not have."""
-    owners: dict[tuple[str, object], str] = {}
+    """Report numbers that two resources share, and disks that a lab's node does not have."""
+    owners: dict[tuple[str, int], str] = {}
     for name, resource in pacemaker.drbd.items():
         for node in (node for node in resource.nodes if node in topology.nodes):
-            disk = resource.disk_of(node)
-            path = (*SECTION, name, *(("disks", node) if node in resource.disks else ("disk",)))
-            if (other := owners.setdefault((node, disk), name)) != name:
-                yield Problem(path, f"{other} already uses {disk} on {node}", "use another disk")
+            disk, path = resource.disk_of(node), disk_field(pacemaker, name, node)
             if (other := owners.setdefault((node, resource.minor), name)) != name:
                 message = f"{other} already is /dev/drbd{resource.minor} on {node}"
                 yield Problem((*SECTION, name, "minor"), message, "give each resource its own `minor`")
