@@ -32,6 +32,7 @@ def own_part(topology: Topology, owner: Service, store: Directory) -> list[Direc
     path, folders = store.paths[0], list(repositories_on(topology, store))
     for service in SERVICES:
         near = [folder for folder in service.backed_up if is_excluded(path, [folder]) or is_below(folder, path)]
+        near += [folder for folder in service.not_backed_up if is_excluded(path, [folder])]  # its decision counts
         if near and service is not owner and nodes_of(topology, service) & {*store.nodes}:
             folders += near
     if is_excluded(path, folders):

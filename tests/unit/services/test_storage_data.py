@@ -119,3 +119,8 @@ def test_the_live_files_of_a_database_are_no_store() -> None:
     database = {"mode": "replication", "nodes": ["app", "n1"], "schemas": ["shop"]}
     edit = Edit(set={"databases.main": database, "san.luns.scans.mount.directory": "/var/lib/mysql"})
     assert "scans" not in backed_up(edit.applied_to(TEXT))
+
+
+def test_the_disk_that_holds_the_luns_is_no_store() -> None:
+    edit = Edit(set={"nodes.t1.mounts": {"/var/lib/cluster-san": {"disk": "/dev/vg0/luns"}}})
+    assert backed_up(edit.applied_to(TEXT)) == backed_up(TEXT)
