@@ -26,7 +26,8 @@ def fetch(settings: Settings, file_set: FileSet, repository: Repository, *, full
     name = file_set["name"]
     with hold_lock(f"files-{name}", wait=False):
         backups, others = repository.snapshots()
-        repository.forget([snapshot for snapshot, tags in others if f"files:{name}" in tags])
+        own_tags = {f"files:{name}{suffix}" for suffix in ("", PREVIOUS, UNDONE)}
+        repository.forget([snapshot for snapshot, tags in others if own_tags.intersection(tags)])
         earlier = list_copies(backups, name)
         if full:
             file_copies.forget_versions(earlier)

@@ -50,6 +50,7 @@ class Contents:
 
     def __init__(self, folder: str, excludes: Sequence[str] = ()) -> None:
         self.folder, self.excludes, self.work = folder, excludes, f"{folder}/{WORK_FOLDER}"
+        refuse_foreign(self.work)
         self.coming, self.leaving, self.previous, self.undone = (
             f"{self.work}/{name}" for name in ("coming", "leaving", "previous", "undone")
         )
@@ -134,12 +135,18 @@ def make_work_folder(folder: str) -> str:
     """Create a directory's WORK_FOLDER, which only root can enter and which passes nothing on. Return its path."""
     work = f"{folder}/{WORK_FOLDER}"
     os.makedirs(work, mode=0o700, exist_ok=True)
-    status = os.lstat(work)
-    if not stat.S_ISDIR(status.st_mode) or status.st_uid != os.geteuid():
-        raise RefusedError(f"{work} was not made by a restore; remove it")
+    refuse_foreign(work)
     remove_acls(work)
     os.chmod(work, 0o700)
     return work
+
+
+def refuse_foreign(work: str) -> None:
+    """Raise RefusedError if somebody else has made a work folder, which could lead a restore anywhere."""
+    with suppress(FileNotFoundError):
+        status = os.lstat(work)
+        if not stat.S_ISDIR(status.st_mode) or status.st_uid != os.geteuid():
+            raise RefusedError(f"{work} was not made by a restore; remove it")
 
 
 def remove_acls(path: str) -> None:

@@ -58,7 +58,7 @@ class CopySource:
         return None if response.getheader("Content-Type") == "application/json" else self.chunks(response)
 
     def post(self, path: str, document: Mapping[str, Any], **parameters: object) -> Iterator[memoryview]:
-        """Send a JSON document, and return the chunks of the reply, which may take hours. Raises SourceError."""
+        """Send a JSON document, and return the chunks of the reply, which may begin late. Raises SourceError."""
         return self.chunks(self.request(path, COPY_TIMEOUT, parameters, json.dumps(document).encode()))
 
     def copy(self, **parameters: object) -> Iterator[memoryview]:
@@ -100,6 +100,8 @@ class CopySource:
             if body:
                 notice_dead_peer(connection.sock)
             response = connection.getresponse()
+            if body and connection.sock:
+                connection.sock.settimeout(STREAM_TIMEOUT)
             if response.status != http.HTTPStatus.OK:
                 reason = json.loads(response.read() or b"{}").get("why", response.reason)
                 raise SourceError(f"{self.name}: {reason}", response.status)

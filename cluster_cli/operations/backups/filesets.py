@@ -1,182 +1,38 @@
-"""`cluster restore NAME` for a file set: restore to a directory on this machine, or to the original paths.
+"""`cluster restore NAME --to cluster` for a file set, or for any store but a database."""
 
-A file set is a named group of paths on nodes (`backup.files` in the topology).
-"""
-
-import shlex
-import shutil
 import subprocess
-from contextlib import AbstractContextManager, nullcontext, suppress
-from pathlib import Path
-from tempfile import TemporaryFile
-from threading import Thread
-from typing import IO, Any
+from contextlib import AbstractContextManager, nullcontext
+from typing import Any
 
 from cluster_cli.base.confirmation import confirm_name
-from cluster_cli.base.errors import ClusterError
-from cluster_cli.base.files import sync_directory
-from cluster_cli.base.paths import private_directory
 from cluster_cli.contract.backed_up import has_one_copy, shared_mount
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.contract.stores import DataStore, Objects
-from cluster_cli.control.backup_nodes import BACKUP_PROGRAM, list_backups
 from cluster_cli.control.database.exchange import start_piped
-from cluster_cli.control.pacemaker.files import mounting_node, service_paused
+from cluster_cli.control.pacemaker.files import service_paused
 from cluster_cli.nodes import ssh
-from cluster_cli.nodes.step_result import parse_step_result
 from cluster_cli.operations.backups import objects_aside
-from cluster_cli.operations.backups.bundle import refuse_not_empty
 from cluster_cli.operations.backups.empty_members import prepare_empty_members, refuse_undo_without_majority
+from cluster_cli.operations.backups.file_selection import (
+    Backups,
+    current_nodes,
+    file_set,
+    group_of,
+    selected_backups,
+)
+from cluster_cli.operations.backups.file_steps import EXCHANGE_PROGRAM, STEP_SECONDS, run_step, stream_backup
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult, source_node
 from cluster_cli.operations.backups.stopped_services import service_stopped
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_run
 from cluster_cli.topology.backup import FileSet
-from cluster_node.backup_files.patterns import PREVIOUS, UNDONE
-
-EXCHANGE_PROGRAM = "python3 -I /usr/local/lib/cluster/files-exchanger"
-STEP_SECONDS = 24 * 3600.0  # a step can copy or delete a whole store
-FINISH_SECONDS = 2.0  # how long to wait for the transfer to finish after the receiver has exited
-UNPACK_COMMAND = ["tar", "--extract", "--no-same-owner", "--no-same-permissions"]
-Backups = dict[str, dict[str, Any]]  # the rows of a backup node's list, by node
-
-
-def file_set(workspace: Workspace, name: str) -> FileSet:
-    """Return the file set from the topology."""
-    assert workspace.topology.backup
-    return workspace.topology.backup.files[name]
-
-
-def group_of(workspace: Workspace, files: FileSet) -> str:
-    """Return the Pacemaker group in whose file system the files are; empty if they do not move between nodes."""
-    return shared_mount(workspace.topology, files)[1]
-
-
-def current_nodes(workspace: Workspace, name: str) -> tuple[str, ...]:
-    """Return the nodes on which a restore works. If the nodes share the data, that is the first one that can."""
-    files = file_set(workspace, name)
-    if group := group_of(workspace, files):
-        return (mounting_node(workspace, group, files.nodes),)
-    if isinstance(files, Snapshots) or not has_one_copy(workspace.topology, files):
-        return files.nodes
-    mount = shared_mount(workspace.topology, files)[0]
-    command = f"timeout 30 mountpoint -q {shlex.quote(mount)}" if mount else "true"
-    for node in files.nodes:
-        if ssh.run(workspace.host(node), command, timeout=60).rc == 0:
-            return (node,)
-    raise ClusterError(
-        f"no node can reach {mount or name}", where=", ".join(files.nodes), hint="see: cluster status"
-    )
 
 
 def users_stopped(workspace: Workspace, hosts: list[Host], files: FileSet) -> AbstractContextManager[None]:
     """Return a context in which the service of the files is stopped, if they have one."""
     group = group_of(workspace, files)
     return service_paused(workspace, group, hosts[0]) if group else service_stopped(hosts, files)
-
-
-def selected_backups(workspace: Workspace, source: Host, name: str, request: RestoreRequest) -> Backups:
-    """Return the backup to restore, by node.
-
-    By default, each node gets its latest backup. If the request names a backup, only that backup is returned.
-    Raises ClusterError if there is no backup.
-
-    If one node's backup has all the data, only one backup is returned.
-    """
-    reply = list_backups((source,))[source.name]
-    rows = [backup for backup in reply["backups"] if backup["kind"] == "files" and backup["files"] == name]
-    rows = [row for row in rows if request.backup in (None, row["id"])]
-    if has_one_copy(workspace.topology, file_set(workspace, name)):
-        rows = rows[-1:]
-    if rows:
-        return {row["node"]: row for row in rows}
-    raise ClusterError(
-        f"there is no backup {request.backup} of {name}" if request.backup else f"there is no backup of {name}",
-        where=source.name,
-        why=reply.get("why", ""),
-        hint=f"list the backups: cluster backups {name}",
-    )
-
-
-def restore_into(workspace: Workspace, name: str, request: RestoreRequest, folder: Path) -> RestoreResult:
-    """Restore files to a new directory on this machine, with a subdirectory for each node.
-
-    The restored files are owned by the current user. Either all files are restored, or none. Raises ClusterError
-    (exit 2) if `folder` already exists and is not empty.
-    """
-    refuse_not_empty(folder)
-    source = source_node(workspace, request)
-    backup_ids = {node: row["id"] for node, row in selected_backups(workspace, source, name, request).items()}
-    result = {"into": str(folder), "copies": backup_ids}
-    if request.dry:
-        return RestoreResult(name, source.name, True, result)
-    staging = folder.absolute().parent / f".{folder.name}.coming"
-    shutil.rmtree(staging, ignore_errors=True)  # an interrupted restore may have left it behind
-    arguments = {"database": name, "into": str(folder), "backup": request.backup, "node": source.name}
-    with record_run(workspace, "restore", ["restore"], arguments=arguments) as run:
-        with run.stage("restore", f"Restore the files of {name} to a directory"):
-            for node, backup_id in backup_ids.items():
-                unpack = [*UNPACK_COMMAND, "--directory", str(private_directory(staging / node))]
-                with (
-                    TemporaryFile() as errors,
-                    subprocess.Popen(unpack, stdin=subprocess.PIPE, stderr=errors) as tar,
-                ):
-                    stream_backup(source, name, backup_id, tar, errors)
-        staging.replace(folder)
-        sync_directory(folder.absolute().parent)
-    return RestoreResult(name, source.name, False, result)
-
-
-def stream_backup(
-    source: Host, name: str, backup_id: str, receiver: "subprocess.Popen[bytes]", errors: IO[bytes] | None = None
-) -> None:
-    """Stream a backup from a backup node to a process. Raises ClusterError if the sender or the receiver fails.
-
-    Args:
-        source: The backup node.
-        name: The name of the file set.
-        backup_id: The id of the backup.
-        receiver: The process that reads the backup on its standard input.
-        errors: The file to which the receiver's standard error goes, or None if it goes to a pipe.
-    """
-    sender = start_piped(source, f"{BACKUP_PROGRAM} files-give {name} {backup_id}", stdin=subprocess.DEVNULL)
-    copier = Thread(target=forward, args=(sender, receiver), daemon=True)
-    copier.start()
-    # Wait for the receiver first, because it exits early if it refuses the files. At that time, the sender might
-    # still be waiting for the repository.
-    receiver.wait()
-    copier.join(FINISH_SECONDS)
-    if copier.is_alive():
-        sender.kill()
-    if receiver.returncode:
-        if errors:
-            errors.seek(0)
-        output = errors or receiver.stderr
-        raise restore_error(source, backup_id, output.read() if output else b"")
-    if sender.wait():
-        raise restore_error(source, backup_id, sender.stderr.read() if sender.stderr else b"")
-
-
-def forward(sender: "subprocess.Popen[bytes]", receiver: "subprocess.Popen[bytes]") -> None:
-    """Copy the sender's output to the receiver's input, until one of the processes exits."""
-    assert sender.stdout
-    assert receiver.stdin
-    with suppress(BrokenPipeError):
-        while chunk := sender.stdout.read(1 << 20):
-            receiver.stdin.write(chunk)
-        receiver.stdin.close()
-
-
-def restore_error(source: Host, backup_id: str, output: bytes) -> ClusterError:
-    """Return the error for a failed restore. The reason is the last line of `output` (a process's stderr)."""
-    reason = output.decode(errors="replace").strip().split("\n")[-1]
-    return ClusterError(
-        f"backup {backup_id} could not be restored",
-        where=source.name,
-        why=reason,
-        hint="existing files were not changed; for objects, run the same command again or use --undo",
-    )
 
 
 def restore_in_place(
@@ -198,6 +54,7 @@ def restore_in_place(
     hosts = [workspace.host(node) for node in files.nodes if node in backups]
     if absent and isinstance(files, DataStore):
         hosts = hosts_without_data(hosts, files, backups)
+    # A store that is no mount point is restored whole. Otherwise each node decides which paths it lacks.
     partial = absent and (not isinstance(files, DataStore) or bool(shared_mount(workspace.topology, files)[0]))
     options = {node: f" absent={row['at']}" if partial else "" for node, row in backups.items()}
     ids = {node: row["id"] for node, row in backups.items()}
@@ -205,8 +62,8 @@ def restore_in_place(
     for host in hosts:
         size = 0 if absent else backups[host.name].get("size") or backups[host.name]["bytes"]
         run_step(host, "check", f"{name} {size}{options[host.name]}")
-    if isinstance(files, Objects) and hosts:
-        objects_aside.refuse_if_kept(workspace, name, resumed=bool(run_step(hosts[0], "look", name)["coming"]))
+        if isinstance(files, Objects):
+            objects_aside.refuse_if_kept(workspace, name, host)
     if request.dry or not hosts:
         return RestoreResult(name, source.name, request.dry, result)
     confirm_name(name, restore_warning(name, files, result["nodes"]), request.yes)
@@ -214,8 +71,8 @@ def restore_in_place(
     with record_run(workspace, "restore", ["bring", "exchange"], arguments=arguments) as run:
         with run.stage("bring", f"Copy the files of {name} to their nodes"):
             if isinstance(files, Objects):
-                is_empty = absent and not run_step(hosts[0], "count", name)["entries"]
-                options[hosts[0].name] = f" {0 if is_empty else objects_aside.keep(run, source, name, PREVIOUS)}"
+                kept_at = objects_aside.keep_previous(run, source, hosts[0], name, unless_empty=absent)
+                options = {hosts[0].name: f" {kept_at}"}
             prefix = "CLUSTER_MIXED_VERSIONS=1 " if has_mixed_versions(hosts, files) else ""
             for host in hosts:
                 command = f"{prefix}{EXCHANGE_PROGRAM} receive {name}{options[host.name] if partial else ''}"
@@ -278,25 +135,8 @@ def undo(workspace: Workspace, name: str, request: RestoreRequest) -> RestoreRes
         request.yes,
     )
     if isinstance(files, Objects):
-        return undo_objects(workspace, name)
+        return objects_aside.undo(workspace, name)
     return run_on_all(workspace, name, "undo", f"Put back the previous files of {name}")
-
-
-def undo_objects(workspace: Workspace, name: str) -> RestoreResult:
-    """Restore the backup that was made before a restore of objects. The present objects are backed up first."""
-    host = workspace.host(*current_nodes(workspace, name))
-    source, previous = objects_aside.previous(
-        workspace, name, resumed=bool(run_step(host, "look", name)["coming"])
-    )
-    with (
-        record_run(workspace, "restore", ["undo"], arguments={"database": name, "step": "undo"}) as run,
-        run.stage("undo", f"Put back the previous objects of {name}"),
-    ):
-        kept_at = objects_aside.keep(run, source, name, UNDONE)
-        receiver = start_piped(host, f"{EXCHANGE_PROGRAM} receive {name}", stdin=subprocess.PIPE)
-        stream_backup(source, name + PREVIOUS, previous, receiver)
-        state = run_step(host, "put", f"{name} {kept_at}")
-    return RestoreResult(name, "", False, {"nodes": {host.name: state}})
 
 
 def delete_previous(workspace: Workspace, name: str, request: RestoreRequest) -> RestoreResult:
@@ -322,14 +162,3 @@ def run_on_all(workspace: Workspace, name: str, step: str, title: str) -> Restor
         if isinstance(files, Objects):
             objects_aside.forget(run, name)
     return RestoreResult(name, "", False, {"nodes": results})
-
-
-def run_step(host: Host, step: str, arguments: str) -> dict[str, Any]:
-    """Run a step for a set (the first argument) on a node, and return its result. Raises ClusterError."""
-    reply = ssh.run(host, f"{EXCHANGE_PROGRAM} {step} {arguments}", timeout=STEP_SECONDS)
-    name = arguments.split()[0]
-    hint = "fix the cause, and run the same command again"
-    hint += f"; to undo the restore: cluster restore {name} --undo" if step in ("receive", "put") else ""
-    if "python3: can't open file" in reply.err or "The result is printed as JSON" in reply.err:
-        hint = "set up this node for restores: cluster up --only backup; then run the same command again"
-    return parse_step_result(reply, f"{host.name}: step `{step}` failed", f"files {name}", hint)

@@ -1,5 +1,6 @@
 """Objects cannot be renamed. So before a restore or its undo replaces them, they are backed up."""
 
+import subprocess
 from collections.abc import Iterator
 from typing import Any
 
@@ -7,8 +8,14 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
 from cluster_cli.control.backup_nodes import backup_nodes, list_backups, run_unit
+from cluster_cli.control.database.exchange import start_piped
+from cluster_cli.operations.backups.file_selection import (
+    current_nodes,
+)
+from cluster_cli.operations.backups.file_steps import EXCHANGE_PROGRAM, run_step, stream_backup
+from cluster_cli.operations.backups.restoring import RestoreResult
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.run import Run
+from cluster_cli.runs.run import Run, record_run
 from cluster_node.backup_files.patterns import PREVIOUS, UNDONE
 
 COMMANDS = {PREVIOUS: "files-before", UNDONE: "files-undone"}
@@ -21,9 +28,14 @@ def kept(workspace: Workspace, name: str, *suffixes: str) -> Iterator[tuple[Host
         yield from ((workspace.host(node), row) for row in rows)
 
 
-def refuse_if_kept(workspace: Workspace, name: str, *, resumed: bool) -> None:
+def is_interrupted(node: Host, name: str) -> bool:
+    """Return whether a node has begun to write objects, and has not finished."""
+    return bool(run_step(node, "look", name)["coming"])
+
+
+def refuse_if_kept(workspace: Workspace, name: str, node: Host) -> None:
     """Raise ClusterError if a backup from an earlier restore exists, unless that restore is being continued."""
-    for host, row in kept(workspace, name, UNDONE, *(() if resumed else (PREVIOUS,))):
+    for host, row in kept(workspace, name, UNDONE, *(() if is_interrupted(node, name) else (PREVIOUS,))):
         raise ClusterError(
             f"the objects from before the last restore of {name} are still kept",
             where=f"{row['id']} on {host.name}",
@@ -31,13 +43,35 @@ def refuse_if_kept(workspace: Workspace, name: str, *, resumed: bool) -> None:
         )
 
 
-def previous(workspace: Workspace, name: str, *, resumed: bool) -> tuple[Host, str]:
+def previous(workspace: Workspace, name: str, node: Host) -> tuple[Host, str]:
     """Return the backup node and the id of the backup from before a restore. Raises ClusterError."""
-    if not resumed and any(kept(workspace, name, UNDONE)):
+    if not is_interrupted(node, name) and any(kept(workspace, name, UNDONE)):
         raise ClusterError(f"the restore of {name} is already undone", hint="next, use --delete-previous")
     for host, row in kept(workspace, name, PREVIOUS):
         return host, row["id"]
     raise ClusterError(f"no restore of {name} can be undone", why="no backup node has its previous objects")
+
+
+def undo(workspace: Workspace, name: str) -> RestoreResult:
+    """Restore the backup that was made before a restore. The present objects are backed up first."""
+    node = workspace.host(*current_nodes(workspace, name))
+    source, backup_id = previous(workspace, name, node)
+    with (
+        record_run(workspace, "restore", ["undo"], arguments={"database": name, "step": "undo"}) as run,
+        run.stage("undo", f"Put back the previous objects of {name}"),
+    ):
+        kept_at = keep(run, source, name, UNDONE)
+        receiver = start_piped(node, f"{EXCHANGE_PROGRAM} receive {name}", stdin=subprocess.PIPE)
+        stream_backup(source, name + PREVIOUS, backup_id, receiver)
+        state = run_step(node, "put", f"{name} {kept_at}")
+    return RestoreResult(name, "", False, {"nodes": {node.name: state}})
+
+
+def keep_previous(run: Run, source: Host, node: Host, name: str, *, unless_empty: bool) -> float:
+    """Back up the objects before a restore. Return the time of that backup, or 0 if none was needed."""
+    return (
+        0 if unless_empty and not run_step(node, "count", name)["entries"] else keep(run, source, name, PREVIOUS)
+    )
 
 
 def keep(run: Run, source: Host, name: str, suffix: str) -> float:

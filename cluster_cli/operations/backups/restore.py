@@ -1,7 +1,15 @@
 """Choose the kind of restore that a request asks for, and run it."""
 
 from cluster_cli.control.backup_nodes import resolve_selection
-from cluster_cli.operations.backups import filesets, in_place, one_node, one_table, own_files, restoring
+from cluster_cli.operations.backups import (
+    files_into,
+    filesets,
+    in_place,
+    one_node,
+    one_table,
+    own_files,
+    restoring,
+)
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult
 from cluster_cli.operations.backups.statement_search import find_statement
 from cluster_cli.render.workspace import Workspace
@@ -20,7 +28,7 @@ def restore_files(workspace: Workspace, request: RestoreRequest) -> RestoreResul
         return own_files.restore_into(workspace, request, request.folder)
     name = selection.sets[0]
     if request.folder:
-        return filesets.restore_into(workspace, name, request, request.folder)
+        return files_into.restore_into(workspace, name, request, request.folder)
     if request.action == "undo":
         return filesets.undo(workspace, name, request)
     if request.action == "delete_previous":

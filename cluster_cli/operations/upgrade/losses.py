@@ -36,10 +36,7 @@ def has_backup(runs: BackupRow) -> bool:
 
 
 def is_tested(runs: BackupRow) -> bool:
-    """Return whether a node has a backup that passed a restore test ("proof" in the status document).
-
-    Backups of plain files have no restore test, so they always count as tested.
-    """
+    """Return whether a node has a backup that passed a restore test ("proof" in the status document)."""
     return has_backup(runs) and ("proof" not in runs or bool(runs["proof"]["at"]))
 
 

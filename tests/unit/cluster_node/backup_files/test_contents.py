@@ -100,3 +100,10 @@ def test_files_for_a_directory_that_is_now_a_mount_are_refused(share: Path) -> N
     write(Path(f"{share.parent}/stage{share}"), {"way/mounted/x": "old"})
     with pytest.raises(RefusedError, match="mount point now"):
         replacement.refuse_files_below_mounts(f"{share.parent}/stage", [str(share)])
+
+
+def test_a_link_in_place_of_the_work_folder_is_refused(share: Path) -> None:
+    (share / ".cluster-restore").symlink_to(share.parent)
+    for step in (put, undo, forget):
+        with pytest.raises(RefusedError, match="not made by a restore"):
+            step(share)

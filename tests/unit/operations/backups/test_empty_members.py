@@ -8,7 +8,7 @@ import pytest
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes.ssh import CommandResult
-from cluster_cli.operations.backups import empty_members, filesets
+from cluster_cli.operations.backups import empty_members, file_steps
 from cluster_cli.render.load import parse
 from cluster_cli.services.coordination.snapshots import snapshots
 from cluster_node.backup_files import exchange
@@ -70,7 +70,7 @@ def test_an_undo_that_would_leave_no_majority_is_refused():
 
 
 def test_the_error_for_a_missing_restore_program_names_the_next_step(monkeypatch):
-    monkeypatch.setattr(filesets, "EXCHANGE_PROGRAM", "python3 -I missing")
+    monkeypatch.setattr(file_steps, "EXCHANGE_PROGRAM", "python3 -I missing")
     with pytest.raises(ClusterError) as raised:
-        filesets.run_step(HOSTS[0], "look", "locks")
+        file_steps.run_step(HOSTS[0], "look", "locks")
     assert "cluster up --only backup" in raised.value.hint

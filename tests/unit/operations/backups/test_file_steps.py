@@ -7,7 +7,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
-from cluster_cli.operations.backups import filesets
+from cluster_cli.operations.backups import file_steps
 
 BACKUP_NODE = Host("bak1", "10.0.0.9", (), {})
 PIPE = subprocess.PIPE
@@ -16,8 +16,8 @@ PIPE = subprocess.PIPE
 def transfer(monkeypatch, sender, receiver):
     """Stream the output of one shell command to another one."""
     sender_process = subprocess.Popen(["sh", "-c", sender], stdout=PIPE, stderr=PIPE)
-    monkeypatch.setattr(filesets, "start_piped", lambda *_, **__: sender_process)
-    filesets.stream_backup(
+    monkeypatch.setattr(file_steps, "start_piped", lambda *_, **__: sender_process)
+    file_steps.stream_backup(
         BACKUP_NODE, "web", "copy1", subprocess.Popen(["sh", "-c", receiver], stdin=PIPE, stderr=PIPE)
     )
 
