@@ -22,6 +22,7 @@ import stat
 import subprocess
 import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -114,6 +115,9 @@ class LocalSet:
         was_empty = was_empty and not replacement.kept_files(paths)["aside"]
         state = replacement.replace_files(self.staging, paths, self.excludes)
         mark_restored(self.name)
+        if self.home:
+            with suppress(OSError):  # it has the previous files
+                os.rmdir(os.path.dirname(self.staging))
         return replacement.delete_kept_files(self.staging, paths) if was_empty else state
 
     def undo(self) -> Result:

@@ -410,10 +410,7 @@ def test_an_unwritable_store_is_reported(shop: Shop, backups: Backups, trouble: 
     with getattr(backups, trouble)():
         noise = "RPAD(SHA2(RAND(), 512), 1200, SHA2(RAND(), 512))"
         shop.execute(f"INSERT INTO {trouble}_store (v) SELECT {noise} FROM seq_1_to_9000")
-        for _ in range(10):  # the drill's fault starts a backup of its own
-            reason = backups.cli("backup", "run", "main", "--full", "-o", "json", code=1).json["error"]["why"]
-            if "another process holds the lock" not in reason:
-                break
+        reason = backups.cli("backup", "run", "main", "--full", "-o", "json", code=1).json["error"]["why"]
         print(f"{trouble}: {reason}")
         assert re.search("no space left" if trouble == "small" else "is it mounted|unable to open", reason), reason
         wait_for(

@@ -11,7 +11,7 @@ from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.operations.backups import empty_members, file_steps
 from cluster_cli.render.load import parse
 from cluster_cli.services.coordination.snapshots import snapshots
-from cluster_node.backup_files import exchange
+from cluster_node.backup_files import replacement
 
 HOSTS = [Host(name, "", (), {}) for name in ("n1", "n2", "n3")]
 TOPOLOGY = parse("""
@@ -35,7 +35,6 @@ def nodes(tmp_path, monkeypatch):
 
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(empty_members.ssh, "run", run)
-    monkeypatch.setattr(exchange, "STAGING_DIR", str(tmp_path / "staging"))
     for host in HOSTS:
         Path(host.name).mkdir()
 
@@ -45,8 +44,8 @@ def restore(survivors):
         Path(node, "data/previous").mkdir(parents=True)
     empty_members.prepare_empty_members(HOSTS, SNAPSHOTS)
     for host in HOSTS:
-        Path(host.name, f"data{exchange.INCOMING}/restored").mkdir(parents=True)
-        exchange.replace_files("locks", [f"{host.name}/data"])
+        Path(host.name, f"data{replacement.INCOMING}/restored").mkdir(parents=True)
+        replacement.replace_files(f"{host.name}/staging", [f"{host.name}/data"])
 
 
 def test_the_service_is_enabled_on_a_new_machine():
@@ -58,7 +57,7 @@ def test_an_undo_leaves_a_new_machine_empty():
     restore(survivors=["n1", "n2"])
     empty_members.refuse_undo_without_majority(HOSTS, SNAPSHOTS)
     for host in HOSTS:
-        exchange.undo("locks", [f"{host.name}/data"])
+        replacement.undo([f"{host.name}/data"])
     assert sorted(map(str, Path().glob("*/data/*"))) == ["n1/data/previous", "n2/data/previous"]
 
 
