@@ -9,7 +9,7 @@ from cluster_node.ceph import osds
 from cluster_node.ceph.layout import is_managed_pool
 from cluster_node.ceph.tools import SECONDS, Row, ask
 
-MARGIN = 0.01  # for the rounding of weights
+WEIGHT_STEP, MARGIN = 0.0001, 0.01  # Ceph rounds weights, so predicted ratios are not exact either
 Listed = Mapping[str, Sequence[Row]]  # by node: each disk of the topology, with `path`, `bytes` and `osd_uuid`
 
 
@@ -53,24 +53,37 @@ def leaving_osds(cluster: Row, listed: Listed, osd_map: Row, tree: Row) -> list[
     return [row for row in asked if uuids.get(row["id"]) not in kept]
 
 
-def remaining_disks(cluster: Row, listed: Listed, osd_map: Row, rows: Sequence[Row]) -> list[Disk]:
-    """Return the disks of the OSDs in `rows` that take data, and the disks that are still to get an OSD."""
+def new_disks(listed: Listed, osd_map: Row) -> list[tuple[str, Row]]:
+    """Return the disks that are still to get an OSD, each with its node."""
+    known = {row["uuid"] for row in osd_map["osds"]}
+    return [(node, disk) for node, disks in listed.items() for disk in disks if disk["osd_uuid"] not in known]
+
+
+def is_replaced(moving: Sequence[Row], new: Sequence[tuple[str, Row]]) -> bool:
+    """Return whether each node gets at least as much room as it loses. That must work however full Ceph is."""
+    gain = dict.fromkeys((row["node"] for row in moving), 0.0)
+    for row in moving:
+        gain[row["node"]] -= row["crush_weight"] - WEIGHT_STEP
+    for node, disk in new:
+        gain[node] = gain.get(node, 0) + disk["bytes"] / osds.TEBIBYTE
+    return all(value >= 0 for value in gain.values())
+
+
+def remaining_disks(cluster: Row, rows: Sequence[Row], new: Sequence[tuple[str, Row]]) -> list[Disk]:
+    """Return the disks of the OSDs in `rows` that take data, and the new disks."""
 
     def domain(node: str) -> str:
         return str(cluster["sites"][node] if cluster["failure_domain"] == "site" else node)
 
-    found, known = [], {row["uuid"] for row in osd_map["osds"]}
+    found = []
     for row in (row for row in rows if row["reweight"]):
         size = row["kb"] << 10 or int(row["crush_weight"] * osds.TEBIBYTE)  # an OSD that is down reports none
         weight = (row["crush_weight"] or size / osds.TEBIBYTE) * row["reweight"]
         found.append(
             Disk(f"{row['name']} on {row['node']}", domain(row["node"]), weight, size, row["kb_used"] << 10)
         )
-    for node, disks in listed.items():
-        for disk in (disk for disk in disks if disk["osd_uuid"] not in known):
-            found.append(
-                Disk(f"{disk['path']} on {node}", domain(node), disk["bytes"] / osds.TEBIBYTE, disk["bytes"])
-            )
+    for node, disk in new:
+        found.append(Disk(f"{disk['path']} on {node}", domain(node), disk["bytes"] / osds.TEBIBYTE, disk["bytes"]))
     return [disk for disk in found if disk.size]
 
 
@@ -97,14 +110,15 @@ def check(cluster: Row, listed: Listed, seconds: float = SECONDS) -> None:
     copies = {row["pool"]: row["size"] for row in osd_map["pools"]}
     managed = [row["size"] for row in osd_map["pools"] if is_managed_pool(row["pool_name"])]
     present = min(managed, default=cluster["replicas"])
-    if not (moving := [row for row in leaving if row["crush_weight"]]) and present >= cluster["replicas"]:
+    moving, new = [row for row in leaving if row["crush_weight"]], new_disks(listed, osd_map)
+    if is_replaced(moving, new) and present >= cluster["replicas"]:
         return
     usage, gone = {row["id"]: row for row in query("osd", "df")["nodes"]}, {row["id"] for row in leaving}
     rows = [{"kb": 0, "kb_used": 0, **row, **usage.get(row["id"], {})} for row in osds.rows_of(tree)]
     # The disks know their overhead, and the pools also know the copies that were on a lost disk.
     in_pools = sum(row["stats"]["stored"] * copies.get(row["id"], 0) for row in query("df")["pools"])
     data = max(in_pools, sum(row["kb_used"] << 10 for row in rows)) / present
-    disks = remaining_disks(cluster, listed, osd_map, [row for row in rows if row["id"] not in gone])
+    disks = remaining_disks(cluster, [row for row in rows if row["id"] not in gone], new)
     if reason := shortage(cluster, disks, data, osd_map["nearfull_ratio"]):
         names = ", ".join(f"{row['name']} on {row['node']}" for row in moving)
         change = f"without {names}" if moving else "for more copies"

@@ -8,11 +8,13 @@ from cluster_node.ceph import room
 TIB = 1 << 40
 
 
-def check(monkeypatch, nodes, full, leaving=(), new=(), dead=(), **settings):
+def check(monkeypatch, nodes, full, leaving=(), new=(), dead=(), out=(), **settings):
     """Check a cluster with these numbers of disks of 1 TiB by node. `new` has a node and a size in TiB."""
     places = [node for node, count in nodes.items() for _ in range(count)]
     ids = range(len(places))
-    osds = [{"id": n, "name": f"osd.{n}", "type": "osd", "crush_weight": 1, "reweight": 1} for n in ids]
+    osds = [
+        {"id": n, "name": f"osd.{n}", "type": "osd", "crush_weight": 1, "reweight": int(n not in out)} for n in ids
+    ]
     hosts = [{"name": it, "type": "host", "children": [n for n in ids if places[n] == it]} for it in nodes]
     osd_map = {
         "osds": [{"osd": n, "uuid": f"u{n}"} for n in ids],
@@ -65,6 +67,7 @@ def test_a_change_without_room_is_refused(monkeypatch, nodes, full, change, reas
         (THREE, 0.9, {"leaving": [0], "new": [("a", 2)]}),
         (THREE, 0.8, {"leaving": [0], "dead": [0], "new": [("a", 1)]}),
         (THREE, 0.88, {"leaving": [0], "dead": [0], "new": [("a", 1)]}),
+        (dict.fromkeys("abc", 1), 0.5, {"leaving": [0], "dead": [0, 1], "out": [0, 1], "new": [("a", 1)]}),
         (FOUR, 0.6, {"leaving": [3]}),
     ],
 )
