@@ -68,7 +68,13 @@ def mounted_store(
 ) -> Directory:
     """Return the store of a file system that one node mounts."""
     return Directory(
-        name=name, kind=FILESYSTEM, place=place, backup=settings.backup, nodes=(node,), paths=(directory,)
+        name=name,
+        kind=FILESYSTEM,
+        place=place,
+        backup=settings.backup,
+        nodes=(node,),
+        paths=(directory,),
+        units=settings.units,
     )
 
 

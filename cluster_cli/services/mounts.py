@@ -8,7 +8,7 @@ from cluster_cli.contract.holdings import Holding, Locator
 from cluster_cli.contract.kernels import KernelNeed
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.mount_status import mount_status
-from cluster_cli.contract.mounts import FILESYSTEM, filesystem_uuid, mount_point_problems, mount_row, overlap
+from cluster_cli.contract.mounts import filesystem_uuid, mount_point_problems, mount_row, mounted_store, overlap
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.stores import Directory
 from cluster_cli.topology.disks import LAB_DISK, UNSTABLE_NAME
@@ -82,21 +82,16 @@ def holdings(topology: Topology) -> Iterator[Holding]:
 
 def stores(topology: Topology) -> Iterator[Directory]:
     """Yield each directory that is a mount on some nodes. Each of them has its own files there."""
-    nodes: dict[tuple[str, bool | None], list[str]] = {}
+    nodes: dict[tuple[str, bool | None, tuple[str, ...]], list[str]] = {}
     for node, directory, mount in mounts(topology):
         blocks = topology.hadoop.directories if topology.hadoop and node in topology.hadoop.datanodes else ()
         if not any(overlap(directory, folder) for folder in blocks):  # HDFS backs up the files in its blocks
-            nodes.setdefault((directory, mount.backup), []).append(node)
-    for (directory, backup), names in nodes.items():
-        yield Directory(
-            name=re.sub(r"[^a-z0-9]+", "-", directory.lower()).strip("-"),
-            kind=FILESYSTEM,
-            place=("nodes", names[0], "mounts", directory),
-            backup=backup,
-            nodes=tuple(names),
-            paths=(directory,),
-            shared=False,
-        )
+            nodes.setdefault((directory, mount.backup, mount.units), []).append(node)
+    for (directory, *_), names in nodes.items():
+        name, node = re.sub(r"[^a-z0-9]+", "-", directory.lower()).strip("-"), names[0]
+        place, settings = ("nodes", node, "mounts", directory), topology.nodes[node].mounts[directory]
+        store = mounted_store(name, place, node, directory, settings)
+        yield store.model_copy(update={"nodes": tuple(names), "shared": False})
 
 
 def members(topology: Topology) -> Iterator[Members]:

@@ -49,7 +49,9 @@ def mount_again(share: str, unit: str) -> str:
             unit_settings = {key: value for key, _, value in (line.strip().partition("=") for line in file)}
         os.makedirs(SNAPSHOT_MOUNTS, 0o700, exist_ok=True)
         os.makedirs(live, exist_ok=True)
-        options = (f"--type={unit_settings['Type']}", f"--options={unit_settings['Options']}")
+        kind = unit_settings["Type"]
+        own_session = ",noshare" if kind == "ceph" else ""  # the kernel would use that of the first mount
+        options = (f"--type={kind}", f"--options={unit_settings['Options']}{own_session}")
         # Unlike a child of this process, a unit's ceph-fuse outlives the caller.
         run("systemd-mount", "--quiet", "--collect", "--fsck=no", *options, unit_settings["What"], live)
     if live not in mount_sources():

@@ -37,10 +37,7 @@ pacemaker:
       address: {ADDRESS}
       service: nginx
       ports: [80]
-backup:
-  nodes: [q1]
-  files:
-    pages: {{nodes: [n1, n2], paths: [{FOLDER}/*]}}
+backup: {{nodes: [q1]}}
 monitoring: {{nodes: [q1], interval: 30s}}
 slo: {{outage: 10m, failed_requests: 100, lost_writes: 0}}
 """
@@ -167,13 +164,13 @@ def has_alerts(lab: Stack, *names: str) -> bool:
 
 def test_a_backup_of_one_node_is_restored_on_the_other_after_its_disk_was_replaced(lab: Stack) -> None:
     old, new = roles(lab)
-    run(lab, "backup", "run", "pages")
+    run(lab, "backup", "run", "web")
     run(lab, "node", "drain", old)
     on(lab, old, f"dd if=/dev/zero of={DISK} bs=1M count=128 oflag=direct status=none")
     write(lab, new, "third")
     run(lab, "node", "undrain", old)
     on(lab, new, f"printf damaged >{FOLDER}/first")
-    run(lab, "restore", "pages", "--to", "cluster", "--yes")
+    run(lab, "restore", "web", "--to", "cluster", "--yes")
     run(lab, "switchover", "web")
     assert (roles(lab), page("first"), page("third")) == ((old, new), "first", "third")
 

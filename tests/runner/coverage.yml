@@ -96,7 +96,7 @@ DRBD:
     - a disk whose size is no multiple of 4 KiB, which only a file stands in for
     - a restart of Corosync
     - "`rejoin` of the primary"
-  awaits: {drill/drbd: a drain}
+  awaits: {drill/drbd: a drain and the backup that needs no file set}
 Mounts:
   page: disks
   uses: Debian 12 in user-mode-linux.
