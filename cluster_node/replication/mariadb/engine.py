@@ -1,6 +1,7 @@
 """Implement the replication Engine for MariaDB."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any
 
 from cluster_node.base.commands import run
@@ -10,8 +11,8 @@ from cluster_node.base.site_primary import CHANNEL
 from cluster_node.mariadb import gtid, replica
 from cluster_node.replication import paths
 from cluster_node.replication.engine import Engine, Statement
-from cluster_node.replication.mariadb import account, relay_log
-from cluster_node.replication.mariadb.resume import resume
+from cluster_node.replication.mariadb import account, saved_log
+from cluster_node.replication.mariadb.resume import apply_received, resume
 from cluster_node.replication.semi_sync import longest_wait, semi_sync_status
 from cluster_node.replication.settings import Settings
 
@@ -59,7 +60,14 @@ class MariaDB(Engine):
         }
 
     def replica_status(self, server: Server, channel: str = "") -> ReplicaStatus | None:
-        return replica.replica_status(server, channel)
+        """See the base class. The transactions in a saved relay log count as received."""
+        status = replica.replica_status(server, channel)
+        if status is None or channel or not saved_log.position():
+            return status
+        saved_log.delete_if_reached(gtid.merge(status.received, self.position(server)))
+        if saved := saved_log.position():
+            return replace(status, received=gtid.merge(gtid.merge(self.position(server), status.received), saved))
+        return status
 
     def is_unused(self, server: Server, settings: Settings) -> bool:  # noqa: ARG002
         return not server.value("SELECT @@gtid_binlog_state") and not server.value("SELECT @@gtid_slave_pos")
@@ -99,6 +107,7 @@ class MariaDB(Engine):
     def change_source(self, server: Server, before: ReplicaStatus | None, settings: Settings, node: str) -> None:
         if before:
             server.execute(self.stop)
+        saved_log.delete()  # as the server deletes its relay log
         if self.position(server):
             server.execute("SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos")
         server.execute(
@@ -120,9 +129,7 @@ class MariaDB(Engine):
         stopped, and the change deletes the relay log (sql/sql_repl.cc, change_master).
         """
         server.execute(self.stop)
-        errors = relay_log.apply(self.position(server), relay_log.files())
-        server.execute("SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos")
-        return errors
+        return apply_received(server, self.position(server))
 
     def resume(self, server: Server, source: ReplicaStatus) -> dict[str, Any]:
         return {"told": resume(server, source)}
