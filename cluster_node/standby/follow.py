@@ -19,6 +19,7 @@ from cluster_node.base.replica_status import ReplicaStatus
 from cluster_node.mariadb import gtid
 from cluster_node.mariadb.replica import replica_status, stored_password
 from cluster_node.mysql.source_selection import query_states
+from cluster_node.standby.divergence import DIVERGED, has_diverged, record_positions
 from cluster_node.standby.server import connect, position
 from cluster_node.standby.settings import (
     Database,
@@ -57,17 +58,33 @@ def check(server: Server, settings: Settings, config: Database, history: SourceH
     """Choose the source, and correct the replication if necessary."""
     name, current = config["name"], replica_status(server)
     history.record(current)
-    held = is_held(name)
+    held, applied = is_held(name), applied_position(server, config)
     if held and current and current.io == "Yes":
         return  # leave the server alone, because an operator may be using it
-    applied = applied_position(server, config)
-    source = best_source(current, query_states(settings, config, applied)[0], applied, history)
+    nodes = query_states(settings, config, applied)[0]
+    received = gtid.in_domain(current.received, config["domain"]) if current else ""
+    record_positions(name, applied, [received, *(state["position"] for state in nodes.values())])
+    if has_diverged(name):
+        stop_diverged(server, current, held)
+    source = best_source(current, nodes, applied, history)
     is_password_outdated = stored_password(data_directory(name)) != config["passwords"][0]
     if source and (current is None or current.host != source.address or is_password_outdated):
         change_source(server, settings, config, source)
         current = replica_status(server)
     for statement in corrective_statements(current, config["delay"], held):
         server.execute(statement)
+
+
+def stop_diverged(server: Server, current: ReplicaStatus | None, held: bool) -> None:
+    """Stop applying changes, and raise RefusedError.
+
+    The copy still receives changes, so that an operator can hold it and apply those from before the jump.
+    """
+    if current and current.sql != "No" and not held:
+        server.execute("STOP SLAVE SQL_THREAD")
+    if current and current.io == "No":
+        server.execute("START SLAVE IO_THREAD")
+    raise RefusedError(DIVERGED)
 
 
 def applied_position(server: Server, config: Database) -> str:

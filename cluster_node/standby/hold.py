@@ -5,8 +5,11 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
+from cluster_node.base.errors import RefusedError
+from cluster_node.mariadb import gtid
 from cluster_node.mariadb.replica import replica_status
-from cluster_node.standby.follow import corrective_statements
+from cluster_node.standby.divergence import DIVERGED, has_diverged, record_positions
+from cluster_node.standby.follow import applied_position, corrective_statements
 from cluster_node.standby.server import connect, position
 from cluster_node.standby.settings import database_settings, hold_file, read_settings
 
@@ -32,8 +35,11 @@ def release(name: str) -> dict[str, str]:
     with suppress(FileNotFoundError):
         os.unlink(hold_file(name))
     with connect(name) as server:
-        for statement in corrective_statements(
-            replica_status(server), database_settings(read_settings(), name)["delay"], is_held=False
-        ):
+        config, current = database_settings(read_settings(), name), replica_status(server)
+        received = gtid.in_domain(current.received, config["domain"]) if current else ""
+        record_positions(name, applied_position(server, config), [received])
+        if has_diverged(name):
+            raise RefusedError(f"the hold has ended, but {DIVERGED}. Next: cluster rejoin")
+        for statement in corrective_statements(current, config["delay"], is_held=False):
             server.execute(statement)
     return {}

@@ -8,6 +8,7 @@ import pymysql
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import write_atomically
 from cluster_node.mariadb.replica import replica_status
+from cluster_node.standby.divergence import DIVERGED, has_diverged
 from cluster_node.standby.server import connect, position
 from cluster_node.standby.settings import (
     Database,
@@ -30,6 +31,7 @@ def copy_state(config: Database) -> State:
     """Return the state of one copy. The key "wanted" holds the configured delay, and "why" holds the error."""
     name = config["name"]
     stopped = {"running": False, "copied": has_copy(name), "held": is_held(name), "wanted": config["delay"]}
+    stopped["diverged"] = has_diverged(name)
     try:
         with connect(name, seconds=5) as server:
             source, applied = replica_status(server), position(server)
@@ -47,13 +49,13 @@ def copy_state(config: Database) -> State:
         "lag": None if source.lag is None else float(source.lag),
         "received": source.received,
         "delay": source.delay,
-        "why": source.error[:300],
+        "why": DIVERGED if stopped["diverged"] else source.error[:300],
     }
 
 
 def is_replicating(copy: Mapping[str, Any]) -> bool:
     """Return whether a copy's state shows that it receives changes, and applies them after its delay."""
-    return bool(copy["running"] and copy.get("io") == copy.get("sql") == "Yes")
+    return bool(copy["running"] and not copy["diverged"] and copy.get("io") == copy.get("sql") == "Yes")
 
 
 def check_health(name: str) -> State:
@@ -64,6 +66,8 @@ def check_health(name: str) -> State:
     copy = copy_state(database_settings(read_settings(), name))
     if copy["held"] and copy.get("io") == "Yes":
         return {}
+    if copy["diverged"]:
+        raise RefusedError(f"the standby of {name} has stopped: {DIVERGED}. Next: cluster rejoin NODE {name}")
     if not is_replicating(copy):
         reason = copy["why"] or "its source does not answer yet"
         raise RefusedError(f"the standby of {name} does not replicate: {reason}")
@@ -76,6 +80,7 @@ def write_metrics(copy: Mapping[str, Any], name: str) -> None:
     """Write the state of a copy for Prometheus. The role `node_exporter` exports this file."""
     labels = f'{{database="{name}"}}'
     lines = [f"cluster_standby_follows{labels} {int(is_replicating(copy))}"]
+    lines.append(f"cluster_standby_diverged{labels} {int(copy['diverged'])}")
     if copy.get("lag") is not None:
         lines.append(f"cluster_standby_lag_seconds{labels} {copy['lag']:g}")
     write_atomically(database_path(name, "standby.prom"), "".join(f"{line}\n" for line in lines), 0o600)

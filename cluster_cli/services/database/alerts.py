@@ -115,8 +115,15 @@ def standby_alerts(databases: dict[str, Database], for_seconds: int) -> Iterator
     if not databases:
         return
     yield Alert(
+        "StandbyDiverged",
+        "cluster_standby_diverged == 1",
+        "warning",
+        "the standby of database <database> on <instance> has diverged from the database, and has stopped",
+        for_seconds,
+    )
+    yield Alert(
         "StandbyStopped",
-        "cluster_standby_follows == 0",
+        "cluster_standby_follows == 0 unless cluster_standby_diverged == 1",
         "warning",
         "the standby of database <database> on <instance> is not replicating",
         NON_URGENT_FACTOR * for_seconds,

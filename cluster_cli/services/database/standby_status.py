@@ -40,7 +40,7 @@ def member(report: Mapping[str, Any] | None) -> StandbyRow:
 
 def is_replicating(row: Mapping[str, Any]) -> bool:
     """Return whether a standby server receives and applies changes."""
-    return bool(row.get("io") == row.get("sql") == "Yes")
+    return bool(not row.get("diverged") and row.get("io") == row.get("sql") == "Yes")
 
 
 def state_text(row: Mapping[str, Any]) -> str | None:
@@ -49,6 +49,8 @@ def state_text(row: Mapping[str, Any]) -> str | None:
         return None
     if row.get("held") and row.get("io") == "Yes":
         return "held"
+    if row.get("diverged"):
+        return "diverged"
     return "stands by" if is_replicating(row) else "cut off"
 
 
@@ -63,6 +65,8 @@ def problems(name: str, database: Database, standby: Mapping[str, StandbyRow]) -
             yield node, f"its standby is not running ({row['why'] or 'no reason given'})"
         elif row["held"]:
             yield node, f"its standby is on hold and applies no changes (cluster db release {node} {name})"
+        elif row["state"] == "diverged":
+            yield node, f"its standby has stopped: {row['why']} (cluster rejoin {node} {name})"
         elif row["state"] == "cut off":
             yield node, f"its standby is not replicating ({row['why'] or 'its source does not answer'})"
         elif row["delay_seconds"] != expected_delay:
@@ -76,7 +80,7 @@ def next_command(name: str, row: StandbyRow, node: str) -> str:
     """Return the command that fixes a problem with the standby of database `name` on `node`."""
     if row["held"]:
         return f"cluster db release {node} {name}"
-    if row["state"] == "cut off":
+    if row["state"] in ("cut off", "diverged"):
         return f"cluster rejoin {node} {name}"
     return "cluster up --only standby"
 

@@ -679,6 +679,7 @@ CASES: tuple[Case, ...] = (
         "WritesUnacknowledged",
         *single_series("cluster_database_acknowledging_replicas", 0, 1, instance="rep1", database="orders"),
     ),
+    Case("StandbyDiverged", *single_series("cluster_standby_diverged", 1, 0, instance="mon1", database="orders")),
     Case("StandbyStopped", *single_series("cluster_standby_follows", 0, 1, instance="mon1", database="orders")),
     Case(
         "StandbyLagging",

@@ -26,6 +26,7 @@ REPLY = {"running": True, "held": False, "io": "Yes", "sql": "Yes", "follows": "
             "late1 held",
         ),
         (REPLY | {"io": "No", "why": "1236"}, "its standby is not replicating (1236)", "late1 cut off"),
+        (REPLY | {"diverged": True, "why": "x"}, "has stopped: x (cluster rejoin late1 main)", "late1 diverged"),
         (REPLY | {"delay": 0}, "its standby is not delayed, but should be delayed by 1h", "late1 stands by"),
         (REPLY | {"lag": 4000.0}, "its standby is 4000 s behind, but should be delayed by 1h", "late1 stands by"),
     ],
