@@ -1,7 +1,7 @@
 """Run a restore test ("proof"): restore a backup, and compare every table with the live database."""
 
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from cluster_node.backup import binlogs, results
@@ -46,10 +46,11 @@ def run_restore_test(settings: Settings, database: Database, repository: Reposit
             stopwatch.finish("replay")
             rows = compare_tables(server, expected["tables"])
             stopwatch.finish("compare")
+        refuse_left_out(expected["left_out"])
         result = {
             "at": stopwatch.start_time, "id": copy.id, "chain": [backup.id for backup in copies],
             "binlogs": len(logs), "position": position, "against": node, "tables": len(expected["tables"]),
-            "rows": rows, "left_out": expected["left_out"], "bytes": size, "seconds": stopwatch.total(),
+            "rows": rows, "bytes": size, "seconds": stopwatch.total(),
             "stages": stopwatch.stages,
         }  # fmt: skip
         repository.mark_proven([backup for backup in copies if not backup.proven])
@@ -109,6 +110,15 @@ def compare_tables(server: TemporaryServer, tables: Mapping[str, Mapping[str, An
     if mismatches:
         raise RefusedError(f"the restored data differs from the database: {', '.join(mismatches)[:600]}")
     return rows
+
+
+def refuse_left_out(tables: Sequence[str]) -> None:
+    """Raise RefusedError if the database has tables whose rows its backups can lack."""
+    if tables:
+        raise RefusedError(
+            f"the backups can lack the rows of tables that do not use InnoDB: {', '.join(tables)[:600]}. "
+            "All other tables were restored correctly. Next: convert these tables to InnoDB"
+        )
 
 
 def parse_number(text: str) -> int:

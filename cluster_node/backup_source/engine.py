@@ -57,6 +57,10 @@ class Engine(ABC):
         """
         return True
 
+    def backs_up_all_engines(self, server: Server) -> bool:  # noqa: ARG002 - only MariaDB needs the server
+        """Return whether copies and binary logs have the rows of tables that do not use InnoDB."""
+        return False
+
     def uses_wrong_domain(self, server: Server) -> bool:  # noqa: ARG002 - only MariaDB needs the server
         """Return whether the server logs changes in a GTID domain other than the one that is backed up."""
         return False

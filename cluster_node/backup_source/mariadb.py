@@ -98,6 +98,10 @@ class MariaDB(Engine):
         logged = filter_by_domains(applied, query_text(server, self.position_query))
         return gtid.contains(query_text(server, self.history_query), applied) or gtid.distance(logged, applied) > 0
 
+    def backs_up_all_engines(self, server: Server) -> bool:
+        """See the base class. With Galera, the rows of such a table are only on the node that wrote them."""
+        return not server.value("SELECT @@GLOBAL.wsrep_on")
+
     def uses_wrong_domain(self, server: Server) -> bool:
         """See the base class, and galera/numbering.py."""
         return bool(server.value("SELECT @@wsrep_on")) and query_text(server, LAST_GALERA_GTID_QUERY).startswith(

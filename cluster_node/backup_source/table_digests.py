@@ -1,7 +1,7 @@
 """Compute a digest of every table, all at the same GTID position. A digest does not depend on the row order."""
 
-from collections.abc import Iterable, Iterator
-from typing import Any
+from collections.abc import Iterable
+from typing import Any, NamedTuple
 
 from cluster_node.backup_source.database import connect
 from cluster_node.backup_source.engine import Engine
@@ -9,40 +9,60 @@ from cluster_node.backup_source.errors import RequestError
 from cluster_node.base.mysql import Server
 
 QUERY_TIMEOUT = 6 * 3600.0
-INNODB_TABLES_QUERY = """SELECT table_schema, table_name FROM information_schema.tables
-    WHERE table_type = 'BASE TABLE' AND engine = 'InnoDB' AND table_schema NOT IN ('mysql', 'sys')
-    ORDER BY 1, 2"""
-OTHER_TABLES_QUERY = """SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables
-    WHERE table_type = 'BASE TABLE' AND COALESCE(engine, '') <> 'InnoDB'
-    AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY 1"""
+TABLES_QUERY = """SELECT table_schema, table_name, table_type, COALESCE(engine, '')
+    FROM information_schema.tables WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED', 'SEQUENCE')
+    AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY 1, 2"""
+
+
+class Table(NamedTuple):
+    """An application's table, with its type and storage engine as information_schema names them."""
+
+    schema: str
+    name: str
+    kind: str
+    storage: str
+
+    def __str__(self) -> str:
+        return f"{self.schema}.{self.name}"
+
+    @property
+    def is_volatile(self) -> bool:
+        """Return whether a restart of the server changes the rows, so that only the table can be restored."""
+        return self.kind == "SEQUENCE" or self.storage == "MEMORY"
 
 
 def compute_digests(engine: Engine) -> dict[str, Any]:
-    """Return the position, the digest of each InnoDB table, and the names of the other tables, which are skipped.
+    """Return the position, the digest of each table, and the names of the tables whose rows backups can lack.
 
     The format is {position, tables: {schema.table: {rows, digest, statement}}, left_out: [schema.table]}.
+    Only InnoDB has snapshots. Other tables are locked against writes while they are read.
     """
-    with connect(QUERY_TIMEOUT) as server:
-        server.execute(engine.session_sql)
+    with connect(QUERY_TIMEOUT) as server, connect(QUERY_TIMEOUT) as locking:
+        for session in (server, locking):
+            session.execute(engine.session_sql)
         server.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ")
-        statements = dict(digest_queries(engine, server))
-        left_out = [str(*row.values()) for row in server.rows(OTHER_TABLES_QUERY)]
+        tables = [Table(*map(str, row.values())) for row in server.rows(TABLES_QUERY)]
+        others = [table for table in tables if table.storage != "InnoDB"]
+        left_out = [] if engine.backs_up_all_engines(server) else others
+        locked = [table for table in others if table not in left_out and not table.is_volatile]
+        statements = {table: table_query(engine, server, table) for table in tables if table not in left_out}
+        if locked:
+            locking.execute("LOCK TABLES " + ", ".join(f"{quote_table(*table[:2])} READ" for table in locked))
         position = engine.begin_snapshot(server)
         if not position:
             raise RequestError("the server does not report its position", 503)
-        tables = {name: compute_digest(server, sql) for name, sql in statements.items()}
+        digests = {str(table): compute_digest(locking, statements.pop(table)) for table in locked}
+        locking.execute("UNLOCK TABLES")
+        digests |= {str(table): compute_digest(server, sql) for table, sql in statements.items()}
         server.execute("ROLLBACK")
-    return {"position": position, "tables": tables, "left_out": left_out}
+    return {"position": position, "tables": digests, "left_out": list(map(str, left_out))}
 
 
-def digest_queries(engine: Engine, server: Server) -> Iterator[tuple[str, str]]:
-    """Yield the name of each application table, and the query that returns its digest."""
-    for schema, table in (row.values() for row in server.rows(INNODB_TABLES_QUERY)):
-        columns = [
-            (str(name), str(data_type))
-            for name, data_type in map(dict.values, server.rows(engine.columns_query, schema, table))
-        ]
-        yield f"{schema}.{table}", digest_query(engine, schema, table, columns)
+def table_query(engine: Engine, server: Server, table: Table) -> str:
+    """Return the query for a table's digest. Of a volatile table, it checks only that the columns exist."""
+    rows = server.rows(engine.columns_query, table.schema, table.name)
+    columns = [(str(name), str(data_type)) for name, data_type in map(dict.values, rows)]
+    return digest_query(engine, table.schema, table.name, columns) + (" WHERE FALSE" if table.is_volatile else "")
 
 
 def digest_query(engine: Engine, schema: str, table: str, columns: Iterable[tuple[str, str]]) -> str:
@@ -59,12 +79,17 @@ def digest_query(engine: Engine, schema: str, table: str, columns: Iterable[tupl
     )
     hashed = engine.hash_expression.format(f"CONCAT_WS('/', {values})")
     row = f"CAST(CONV(LEFT({hashed}, 15), 16, 10) AS UNSIGNED)"
-    return f"SELECT COUNT(*), BIT_XOR({row}), SUM({row}) FROM {quote_identifier(schema)}.{quote_identifier(table)}"
+    return f"SELECT COUNT(*), BIT_XOR({row}), SUM({row}) FROM {quote_table(schema, table)}"
 
 
 def exact_value_sql(column: str, data_type: str) -> str:
     """Return SQL for a column's exact value. A FLOAT prints with only 6 digits, so it is cast to DOUBLE."""
     return f"{quote_identifier(column)} + 0e0" if data_type == "float" else quote_identifier(column)
+
+
+def quote_table(schema: str, table: str) -> str:
+    """Return a table's full name quoted for SQL."""
+    return f"{quote_identifier(schema)}.{quote_identifier(table)}"
 
 
 def quote_identifier(name: str) -> str:

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from cluster_node.backup.proof import compare_tables
+from cluster_node.backup.proof import compare_tables, refuse_left_out
 from cluster_node.base.errors import RefusedError
 
 TABLES = {"shop.orders": {"statement": "SELECT ...", "rows": 3, "digest": "a.ff"}}
@@ -24,3 +24,9 @@ def test_equal_tables_are_counted() -> None:
 def test_different_tables_are_an_error(row: tuple[str, ...]) -> None:
     with pytest.raises(RefusedError, match=r"differs from the database: shop\.orders"):
         compare_tables(restored_server(*row), TABLES)
+
+
+def test_tables_that_were_not_compared_are_an_error() -> None:
+    refuse_left_out([])
+    with pytest.raises(RefusedError, match=r"do not use InnoDB: shop\.visits"):
+        refuse_left_out(["shop.visits"])
