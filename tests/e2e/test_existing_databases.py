@@ -124,8 +124,16 @@ class Site:
         return cluster("up", self.folder, *STAGES, "--no-verify", *args, timeout=1500)
 
     def converge(self) -> None:
-        """Check that the first `up` succeeds, and that the second one changes nothing."""
+        """Check that the first `up` succeeds, and that the second one changes nothing.
+
+        For Galera, `up` first names the MyISAM table. It is converted once the nodes have copied it.
+        """
         done = self.up()
+        if self.mode == "galera":
+            assert done.code == 6, done
+            assert "ALTER TABLE shop.visits ENGINE=InnoDB" in " ".join(done.err.split()), done
+            done = self.up("--accept-loss", "databases.main")
+            self.run("db1", "mariadb -e 'ALTER TABLE shop.visits ENGINE=InnoDB'")
         assert done.code == 0, done
         rerun = self.up("-o", "json")
         assert rerun.json["changed"] == 0, rerun

@@ -136,17 +136,13 @@ def initial_data_of(name: str, database: Database, data: Mapping[str, DataDirect
     source = foreign[0]
     refuse_uncloneable_tables(where, source, members[source])
     action = f"restart {database.engine}" if members[source].running else ""
-    return InitialData(name, source, describe_initial_data(name, source, members[source], database.mode), action)
+    return InitialData(name, source, describe_initial_data(name, source, members[source]), action)
 
 
-def describe_initial_data(name: str, source: str, data: DataDirectory, mode: str) -> str:
+def describe_initial_data(name: str, source: str, data: DataDirectory) -> str:
     """Return a sentence for the user that says what will happen to a node's data."""
     restart = ". The node's server will be restarted once" if data.running else ""
-    local = ""
-    if mode == "galera" and data.local:
-        local = ". Galera will copy these tables once, but will not replicate later writes to them: "
-        local += f"{abbreviate_names(data.local)}. Convert them with `ALTER TABLE ... ENGINE=InnoDB`"
-    return f"database {name} starts with the data of {source}: {data.schema_summary}{restart}{local}"
+    return f"database {name} starts with the data of {source}: {data.schema_summary}{restart}"
 
 
 def refuse_different_data(where: str, members: Mapping[str, DataDirectory], foreign: Sequence[str]) -> None:

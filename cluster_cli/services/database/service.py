@@ -11,9 +11,11 @@ from cluster_cli.services.database.drills import DATA_FOLDER, drills
 from cluster_cli.services.database.frontends import frontends
 from cluster_cli.services.database.galera import galera_vars, garbd_vars
 from cluster_cli.services.database.group_replication import group_replication_vars
+from cluster_cli.services.database.holdings import holdings
 from cluster_cli.services.database.listeners import listeners
 from cluster_cli.services.database.members import members
 from cluster_cli.services.database.picture import picture
+from cluster_cli.services.database.precheck import PRECHECK
 from cluster_cli.services.database.replication import replication_vars
 from cluster_cli.services.database.rules import RULES
 from cluster_cli.services.database.secrets import SECRETS
@@ -23,6 +25,7 @@ from cluster_cli.topology import by_node
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.platforms import platform_of
 
+EARLIER_DATA = (f"{DATA_FOLDER}.before-*", f"{DATA_FOLDER}-aside")
 DISK_GUARD = "cluster-room"  # the unit that stops a database server before its disk is full
 
 
@@ -83,11 +86,11 @@ DATABASE = Service(
     independent=True,
     needs=("certificates",),
     accounts=accounts,
-    data_folders={
-        DATA_FOLDER: "the databases",
-        f"{DATA_FOLDER}.before-*": "the earlier databases",
-        f"{DATA_FOLDER}-aside": "the earlier databases",
-    },
+    holdings=holdings,
+    precheck=PRECHECK,
+    data_folders={DATA_FOLDER: "the databases", **dict.fromkeys(EARLIER_DATA, "the earlier databases")},
+    backed_up=(DATA_FOLDER,),
+    not_backed_up=dict.fromkeys(EARLIER_DATA, "a copy or a restore has replaced this data"),
     masked_units=("mariadb.service", "mariadb.socket", "mariadb-extra.socket", "mysql.service"),
     waits_for_peers=("mariadb", "mysql"),
     confined=(

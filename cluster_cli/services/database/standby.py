@@ -94,6 +94,7 @@ STANDBY = Service(
     on_node=on_node,
     needs=("database",),
     data_folders={"/var/lib/cluster-standby": "the copies of databases"},
+    not_backed_up={"/var/lib/cluster-standby": "the databases themselves are backed up"},
     picture=picture,
     confined=(Confinement(("standby",), "mysqld_t", connects=True, data_type="mysqld_db_t", units=("mariadb",)),),
 )

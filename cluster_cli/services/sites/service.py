@@ -14,6 +14,7 @@ from cluster_cli.contract.secret_names import database_account
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.site_reports import REPORT_DIRECTORY
 from cluster_cli.services.sites.alerts import alerts
+from cluster_cli.services.sites.holdings import holdings
 from cluster_cli.services.sites.precheck import PRECHECK
 from cluster_cli.services.sites.rules import RULES
 from cluster_cli.services.sites.status import STATUS
@@ -140,7 +141,9 @@ SITES = Service(
     alerts=alerts,
     status=(STATUS,),
     precheck=PRECHECK,
+    holdings=holdings,
     stop_if_removed=(LEASE_GUARD, UNIT),
     needs=("database",),
     data_folders={"/var/lib/cluster-sites": "the state files and unreplicated writes of the site"},
+    not_backed_up={"/var/lib/cluster-sites": "it describes this site alone, and must not return with older data"},
 )

@@ -9,6 +9,16 @@ $db->real_connect( $database['host'], $database['user'], $database['password'], 
 // The installer creates the main page last, so an interrupted installation has no revision, and is continued.
 $hasRevisions = $db->query( "SHOW TABLES LIKE 'revision'" )->num_rows && $db->query( 'SELECT 1 FROM revision LIMIT 1' )->num_rows;
 if ( !$hasRevisions ) {
+	// Galera refuses the MyISAM table that the installer would create for the search index. The installer keeps existing tables.
+	$db->multi_query( strtr( file_get_contents( '/usr/share/mediawiki/maintenance/tables-generated.sql' ), [
+		'CREATE TABLE /*_*/' => 'CREATE TABLE IF NOT EXISTS ',
+		'/*$wgDBTableOptions*/' => 'ENGINE = InnoDB DEFAULT CHARSET = binary',
+		'ENGINE = MyISAM' => 'ENGINE = InnoDB',
+	] ) );
+	while ( $db->more_results() ) {
+		$db->next_result();
+	}
+
 	// The installer reads the passwords from pipes, so that they are in no argument and in no file.
 	$installer = proc_open(
 		[
@@ -31,11 +41,5 @@ if ( !$hasRevisions ) {
 	if ( $code !== 0 ) {
 		exit( $code );
 	}
-	echo "changed\n";
-}
-
-// Galera replicates only InnoDB tables, and MediaWiki 1.39 creates its search index as MyISAM.
-if ( $db->query( "SHOW TABLE STATUS WHERE Name = 'searchindex' AND Engine = 'MyISAM'" )->num_rows ) {
-	$db->query( 'ALTER TABLE searchindex ENGINE = InnoDB' );
 	echo "changed\n";
 }

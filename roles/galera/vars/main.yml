@@ -82,8 +82,10 @@ __galera_in_container: >-
      and ansible_facts['virtualization_type']
      in ['podman', 'docker', 'container', 'containerd', 'lxc', 'systemd-nspawn'] }}
 
-# galera_settings takes precedence over the default size of the buffer pool.
+# galera_settings takes precedence over the default size of the buffer pool. With STRICT_REPLICATION, the server refuses to create
+# tables that do not use InnoDB, because their rows would reach no other node. REQUIRED_PRIMARY_KEY is not set: Galera does replicate
+# tables without a primary key, and applications such as MediaWiki have some.
 __galera_all_settings: >-
   {{ {'innodb_buffer_pool_size': '128M' if __galera_in_container
      else '%dM' % ((__galera_memory_mb.stdout | default('1024', true) | int) * galera_memory_percent // 100)}
-     | combine(galera_settings) }}
+     | combine(galera_settings, {'wsrep_mode': 'STRICT_REPLICATION'}) }}

@@ -63,6 +63,10 @@ def test_acknowledged_writes_are_on_disk(observed):
     assert {name: variables[name] for name in expected} == expected
 
 
+def test_tables_that_would_not_be_replicated_are_refused(observed):
+    assert "STRICT_REPLICATION" in parse_show(observed["variables"])["wsrep_mode"]
+
+
 def test_connections_without_tls_are_refused(node, observed):
     variables = parse_show(observed["variables"])
     assert variables["require_secure_transport"] == "ON"

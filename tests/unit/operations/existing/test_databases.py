@@ -120,13 +120,6 @@ def test_a_full_disk_is_detected_before_anything_is_changed() -> None:
     )
 
 
-def test_tables_that_galera_does_not_replicate_are_named() -> None:
-    """A MyISAM table is copied only once. The user is told that later writes to it are not replicated."""
-    reports = {"db1": node_in_use(local=["shop.old"])}
-    assert "shop.old" in check_databases(topology(), reports)[0].text
-    assert "shop.old" not in check_databases(topology(mode="replication"), reports)[0].text
-
-
 def test_non_innodb_tables_are_refused_because_mysql_does_not_copy_their_rows() -> None:
     reports = {"db1": node_in_use(engine="mysql", local=[f"shop.t{i}" for i in range(7)])}
     error = refusal_message(reports, engine="mysql", mode="group_replication")
