@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field, PlainSerializer
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.databases import AccountName
 from cluster_cli.topology.fields import MINUTE, DurationRange, NodeName, Size, TextFormat, duration_text
@@ -59,7 +60,4 @@ class Coordination(Model):
         description="Longest session timeout that a client gets. A silent client keeps its locks for that long. "
         "Only for engine `zookeeper`.",
     )
-    backup: bool = Field(
-        default=False,
-        description="Whether the backup nodes store snapshots of the data, and test restoring these snapshots.",
-    )
+    backup: BackupChoice = None

@@ -107,8 +107,8 @@ def set_aside(unit: str, data: Path) -> str:
     return rename_data(data)
 
 
-def retire(unit: str, data: Path, *other_units: str, stopped: bool) -> None:
-    """Take a server on this node out of service. Its data is renamed, not deleted.
+def retire(unit: str, data: Path, *other_units: str, stopped: bool) -> str:
+    """Take a server on this node out of service. Rename its data, and return the new path as `rename_data` does.
 
     Args:
         other_units: Further units to stop and disable.
@@ -120,7 +120,7 @@ def retire(unit: str, data: Path, *other_units: str, stopped: bool) -> None:
     systemctl("disable", unit)
     if not stopped:
         run("systemctl", "stop", unit)
-    rename_data(data)
+    return rename_data(data)
 
 
 def rename_data(data: Path) -> str:

@@ -2,6 +2,7 @@
 
   look                 report the state of this node
   begin                start a new cluster together with all other nodes
+  bring_back           put the data in place that this node had when the service was removed
   launch               start this member with its existing data, and do not wait
   progress             report how far a starting member has copied or loaded the data
   start                start this member with its existing data, and wait until it votes
@@ -29,6 +30,7 @@ from cluster_node.etcd import accounts, defragment, membership, server, status
 STEPS: Mapping[str, Callable[..., dict[str, Any] | None]] = {
     "look": membership.inspect_node,
     "begin": membership.start_new_cluster,
+    "bring_back": server.bring_back,
     "launch": lambda: data_unit.start(server.UNIT),
     "progress": server.start_progress,
     "start": membership.start,

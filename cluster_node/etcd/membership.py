@@ -7,7 +7,7 @@ further changes for a few seconds (etcd's documentation, "Runtime reconfiguratio
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from cluster_node.base import data_unit
+from cluster_node.base import data_unit, removed_service
 from cluster_node.base.files import read_json
 from cluster_node.base.waiting import wait_for
 from cluster_node.etcd import server
@@ -26,12 +26,14 @@ def inspect_node() -> dict[str, Any]:
         votes: Whether this node is a healthy voting member.
         cluster: Whether any node reaches a majority.
         former: Whether the cluster has members that are not in the topology.
+        earlier: Only if no node reaches a majority: whether this node has data from before the service's removal.
     """
     settings = read_json(SETTINGS)
     cluster = find_healthy_member(settings)
     if cluster is None:
         has_member_data = server.has_data() and not server.INCOMPLETE_MARKER.exists()
-        return {"holds": has_member_data, "votes": False, "cluster": False, "former": False}
+        earlier = removed_service.has_data(server.DATA_DIR, settings["cluster"])
+        return {"holds": has_member_data, "votes": False, "cluster": False, "former": False, "earlier": earlier}
     is_unfinished = server.FIRST_START_FILE.exists() or server.INCOMPLETE_MARKER.exists()
     return {
         "holds": server.has_data() and bool(own_entry(cluster)),

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from cluster_node.base import data_unit
+from cluster_node.base import data_unit, removed_service
 from cluster_node.base.commands import run
 from cluster_node.base.files import read_json, write_atomically
 from cluster_node.etcd.client import PEER_PORT, SETTINGS, Client, time_limit
@@ -89,14 +89,23 @@ def start_progress() -> dict[str, str]:
 def retire(state: str = "") -> None:
     """Take etcd on this node out of service.
 
-    `state` is "stopped" if etcd has already exited. In that case, the caller is the unit's ExecStopPost command.
+    `state` is "stopped" if etcd has already exited. In that case, the caller is the unit's ExecStopPost command,
+    and only this member was removed. Otherwise, the whole service was.
     """
-    data_unit.retire(UNIT, DATA_DIR, DEFRAGMENT_TIMER, stopped=state == "stopped")
+    renamed = data_unit.retire(UNIT, DATA_DIR, DEFRAGMENT_TIMER, stopped=state == "stopped")
+    if state != "stopped":
+        removed_service.remember(DATA_DIR, read_json(SETTINGS)["cluster"], renamed)
+
+
+def bring_back() -> None:
+    """Put the data in place that this node had when the service was removed."""
+    removed_service.bring_back(DATA_DIR, read_json(SETTINGS)["cluster"])
 
 
 def set_aside() -> str:
     """Stop the server and rename its data. Return the new path, or "" if there is no data."""
     new_path = data_unit.set_aside(UNIT, DATA_DIR)
+    removed_service.forget(DATA_DIR, read_json(SETTINGS)["cluster"])
     FIRST_START_FILE.unlink(missing_ok=True)
     INCOMPLETE_MARKER.unlink(missing_ok=True)
     return new_path

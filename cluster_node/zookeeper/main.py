@@ -2,6 +2,7 @@
 
   look                 report the state of this node
   begin                start a new ensemble together with all other nodes
+  bring_back           put the data in place that this node had when the service was removed
   launch               start this member with its existing data, and do not wait
   progress             report how far a starting member has copied or loaded the data
   start                start this member with its existing data, and wait until it votes
@@ -33,6 +34,7 @@ from cluster_node.zookeeper import accounts, membership, server, status
 STEPS: Mapping[str, Callable[..., dict[str, Any] | None]] = {
     "look": membership.node_state,
     "begin": membership.create_ensemble,
+    "bring_back": server.bring_back,
     "launch": lambda: data_unit.start(server.UNIT),
     "progress": server.start_progress,
     "start": membership.start,
@@ -43,7 +45,7 @@ STEPS: Mapping[str, Callable[..., dict[str, Any] | None]] = {
     "finish_join": membership.finish_join,
     "trim": membership.remove_former_members,
     "accounts": accounts.update,
-    "retire": server.retire,
+    "retire": server.end_service,
     "retire_if_removed": server.retire_if_removed,
     "status": status.status,
     "healthy": status.check_health,

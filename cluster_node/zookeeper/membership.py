@@ -5,7 +5,7 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from cluster_node.base import data_unit
+from cluster_node.base import data_unit, removed_service
 from cluster_node.base.errors import RefusedError
 from cluster_node.zookeeper import ensemble, server
 from cluster_node.zookeeper.client import (
@@ -29,12 +29,14 @@ def node_state() -> dict[str, Any]:
         votes: Whether this node is a healthy voting member.
         cluster: Whether any node reaches a majority.
         former: Whether the ensemble has members that are not in the topology.
+        earlier: Only if no node reaches a majority: whether this node has data from before the service's removal.
     """
     settings = server.settings_of_node()
     node = find_healthy_node(settings)
     if not node:
         has_member_data = server.has_data() and not server.INCOMPLETE.exists()
-        return {"holds": has_member_data, "votes": False, "cluster": False, "former": False}
+        earlier = removed_service.has_data(server.DATA, settings["service"])
+        return {"holds": has_member_data, "votes": False, "cluster": False, "former": False, "earlier": earlier}
     with Client(settings, node) as client:
         members = ensemble.read(client)
     # After an interrupted `join`, the address is still listed under the node's old number.

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from cluster_node.base import data_unit
+from cluster_node.base import data_unit, removed_service
 from cluster_node.base.files import read_json, write_atomically
 from cluster_node.zookeeper import ensemble, java
 from cluster_node.zookeeper.client import ROOT, SETTINGS, ZooKeeperError, read_statistics
@@ -87,14 +87,25 @@ def start_progress() -> dict[str, str]:
 def set_aside() -> str:
     """Stop the server and rename its data directory. Return the new path, or "" if there is no data."""
     new_path = data_unit.set_aside(UNIT, DATA)
+    removed_service.forget(DATA, settings_of_node()["service"])
     FIRST_START.unlink(missing_ok=True)
     INCOMPLETE.unlink(missing_ok=True)
     return new_path
 
 
-def retire() -> None:
-    """Take ZooKeeper on this node out of service."""
-    data_unit.retire(UNIT, DATA, *OTHER_UNITS, stopped=False)
+def retire() -> str:
+    """Take ZooKeeper on this node out of service. Return the new path of its data, or "" if there is none."""
+    return data_unit.retire(UNIT, DATA, *OTHER_UNITS, stopped=False)
+
+
+def end_service() -> None:
+    """Retire this member, because the whole service was removed."""
+    removed_service.remember(DATA, settings_of_node()["service"], retire())
+
+
+def bring_back() -> None:
+    """Put the data in place that this node had when the service was removed."""
+    removed_service.bring_back(DATA, settings_of_node()["service"])
 
 
 def own_number() -> int:

@@ -152,13 +152,14 @@ def test_server_vars(topology: Topology, node: str) -> dict[str, list[str]]:
     """Return the variables for restore tests of snapshots; empty if no snapshots are backed up.
 
     The variables list the server packages to install. They also list the packages' systemd units. The role masks
-    these units, so that the servers never start as services.
+    these units, so that the servers never start as services. It leaves out those of the node's own servers.
     """
     all_snapshots = snapshots_by_name(topology).values()
     platform = platform_of(topology, node)
     # Validation computes these variables before it refuses the packages that the system does not support.
     packages = platform.package_names(*filter(platform.supports, test_server_packages(topology)))
-    units = sorted({unit for snapshots in all_snapshots for unit in snapshots.unused_units})
+    in_use = {f"{unit}.service" for item in all_snapshots if node in item.nodes for unit in item.units}
+    units = sorted({unit for snapshots in all_snapshots for unit in snapshots.unused_units} - in_use)
     return {"backup_test_packages": packages, "backup_test_units": units} if packages else {}
 
 

@@ -11,12 +11,14 @@ from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.coordination.alerts import alerts
 from cluster_cli.services.coordination.drills import drills
 from cluster_cli.services.coordination.engines import ENGINES, service_unit
+from cluster_cli.services.coordination.holdings import holdings
 from cluster_cli.services.coordination.members import members
 from cluster_cli.services.coordination.rules import RULES
 from cluster_cli.services.coordination.snapshots import (
     check_backup_nodes_run_no_server,
     check_coordination_backups,
-    snapshots,
+    software,
+    stores,
 )
 from cluster_cli.services.coordination.status import STATUS
 from cluster_cli.topology.addresses import cluster_addresses
@@ -24,6 +26,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.sources import all_node_sources, node_sources
 
+DATA_FOLDERS = {"/var/lib/cluster-etcd": "the keys of etcd", "/var/lib/cluster-zookeeper": "the keys of ZooKeeper"}
 DATA_ADVICE = {
     "etcd": "To move its keys, save them first with `etcdctl snapshot save FILE`, and copy them to the new etcd",
     "zookeeper": "To move its znodes, save its `dataDir` first, and copy the znodes with a client",
@@ -147,6 +150,7 @@ COORDINATION = Service(
     on_node=on_node,
     picture=picture,
     rules=(*RULES, check_coordination_backups, check_backup_nodes_run_no_server),
+    software=software,
     listeners=listeners,
     certificates=certificates,
     secrets=(
@@ -167,7 +171,8 @@ COORDINATION = Service(
     alerts=alerts,
     dashboards="cluster_cli.services.coordination.dashboards",
     drills=drills,
-    stores=snapshots,
+    stores=stores,
+    holdings=holdings,
     status=(STATUS,),
     stop_if_removed=(
         *(service_unit(engine, "") for engine in ENGINES),
@@ -177,10 +182,8 @@ COORDINATION = Service(
     independent=True,
     needs=("certificates",),
     accounts=accounts,
-    data_folders={
-        "/var/lib/cluster-etcd": "the keys of etcd",
-        "/var/lib/cluster-zookeeper": "the keys of ZooKeeper",
-    },
+    data_folders=DATA_FOLDERS,
+    backed_up=tuple(DATA_FOLDERS),
     data_advice=DATA_ADVICE,
     masked_units=tuple(engine.packaged_unit for engine in ENGINES.values() if engine.packaged_unit),
     waits_for_peers=("etcd",),

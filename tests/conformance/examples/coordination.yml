@@ -11,13 +11,11 @@ coordination:
   locks:
     nodes: [n1, n2, n3]
     accounts: {shop: {prefixes: [/shop/]}}
-    backup: true
   flags:
     engine: zookeeper
     nodes: [n1, n2, n3]
     memory: 256m
     accounts: {shop: {prefixes: [/shop/]}}
-    backup: true
 
 backup: {nodes: [n4]}
 monitoring: {nodes: [n4], interval: 5s}

@@ -5,6 +5,7 @@ from ansible_collections.cluster.core.plugins.plugin_utils.coordination_plan imp
     NodeState,
     UnknownStateError,
     is_new,
+    returning_nodes,
 )
 
 MEMBERS = ["n1", "n2", "n3"]
@@ -26,3 +27,21 @@ def test_a_cluster_is_new_only_if_no_node_has_data(states: list[NodeState], expe
 def test_nothing_starts_while_another_node_may_have_data() -> None:
     with pytest.raises(UnknownStateError, match="n1 may have it"):
         is_new({"n2": EMPTY, "n3": EMPTY}, MEMBERS)
+
+
+EARLIER = NodeState(earlier=True)
+
+
+@pytest.mark.parametrize(
+    ("states", "returning"),
+    [
+        ((EARLIER, EARLIER, EMPTY), ["n1", "n2"]),
+        ((HAS_DATA, EARLIER, EMPTY), ["n2"]),  # an interrupted run has brought back the data of n1
+        ((EARLIER, EMPTY, EMPTY), []),
+        ((EARLIER, VOTING, VOTING), []),
+    ],
+)
+def test_a_removed_service_returns_only_with_a_majority(
+    states: tuple[NodeState, ...], returning: list[str]
+) -> None:
+    assert returning_nodes(dict(zip(MEMBERS, states, strict=True)), MEMBERS) == returning

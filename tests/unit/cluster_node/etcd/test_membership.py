@@ -11,7 +11,7 @@ import pytest
 from cluster_node.etcd import membership, server
 from cluster_node.etcd.client import EtcdError
 
-SETTINGS = {"node": "n4", "addresses": {"n2": "10.0.0.2", "n3": "10.0.0.3", "n4": "10.0.0.4"}}
+SETTINGS = {"node": "n4", "addresses": {"n2": "10.0.0.2", "n3": "10.0.0.3", "n4": "10.0.0.4"}, "cluster": "c"}
 UNHEALTHY, NO_ANSWER = 14, -1
 
 

@@ -8,6 +8,7 @@ from cluster_node.zookeeper import ensemble, membership, server
 from cluster_node.zookeeper.client import NO_PERMISSION, NOT_READY, ZooKeeperError
 
 SETTINGS = {"node": "n4", "addresses": {"n2": "10.0.0.2", "n3": "10.0.0.3", "n4": "10.0.0.4"}, "password": "p"}
+SETTINGS["service"] = "flags"
 
 
 class Cluster:

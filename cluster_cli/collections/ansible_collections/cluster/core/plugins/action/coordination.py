@@ -14,6 +14,7 @@ from ansible_collections.cluster.core.plugins.plugin_utils.coordination_plan imp
     NodeState,
     UnknownStateError,
     is_new,
+    returning_nodes,
 )
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import ANSWER_SECONDS, NodeMessages
 from ansible_collections.cluster.core.plugins.plugin_utils.progress import show_note, show_old_data
@@ -56,6 +57,11 @@ class ActionModule(ActionBase):  # type: ignore[misc]
                 or has_former_members
                 or bool(self._run_step("accounts").get("changes"))
             }
+        returning = returning_nodes(states, members)
+        states |= {node: NodeState(holds=True) for node in returning}
+        if self.messages.node in returning:
+            self._run_step("bring_back")
+            own_state = states[self.messages.node]
         try:
             is_new_cluster = is_new(states, members)
         except UnknownStateError as error:

@@ -18,6 +18,7 @@ description:
   - Nodes without data join the running cluster as new members, one at a time.
   - A member that is no longer in C(members) is replaced by a joining node. If no node replaces it, it is removed
     after all other nodes have become voting members.
+  - A service that was removed starts with its earlier data, if most of its nodes have that data.
   - A new cluster starts only if all nodes responded, and none has data.
   - Creates or updates the accounts that are listed in the settings of the role.
   - The action plugin of the same name compares the nodes. This module runs one step on one node.
@@ -28,7 +29,7 @@ options:
   step:
     description: The step to run. Set by the action plugin.
     type: str
-    choices: [look, begin, launch, progress, start, withdraw, join, finish_join, trim, accounts]
+    choices: [look, begin, bring_back, launch, progress, start, withdraw, join, finish_join, trim, accounts]
     default: look
 author: the cluster maintainers
 """
@@ -46,7 +47,19 @@ answer: {description: Result of the step., type: dict, returned: always}
 """
 
 PROGRAMS = "/usr/local/lib/cluster"
-STEPS = ["look", "begin", "launch", "progress", "start", "withdraw", "join", "finish_join", "trim", "accounts"]
+STEPS = [
+    "look",
+    "begin",
+    "bring_back",
+    "launch",
+    "progress",
+    "start",
+    "withdraw",
+    "join",
+    "finish_join",
+    "trim",
+    "accounts",
+]
 
 
 def main() -> None:
