@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.databases import AccountName
 from cluster_cli.topology.fields import Name, Port, Size, TextFormat
@@ -13,6 +14,7 @@ SENTINEL_PORT = 26379  # Sentinel's standard port
 # find the primary.
 CLUSTER_ACCOUNT, CHECK_ACCOUNT = "cluster", "cluster_watcher"
 Engine = Literal["redis", "valkey", "memcached"]
+Persistence = Literal["off", "snapshots", "log"]
 DEFAULT_PORTS = {"redis": 6379, "valkey": 6379, "memcached": 11211}  # by engine
 REPLICATED_ENGINES = ("redis", "valkey")  # engines with a primary, replicas and Sentinel
 
@@ -85,20 +87,18 @@ class Cache(Model):
         description="Which keys are deleted when the memory is full (`maxmemory-policy`). With `noeviction`, no "
         "keys are deleted, and writes are refused instead.",
     )
-    persistence: Literal["off", "snapshots", "log"] = Field(
-        default="snapshots",
+    persistence: Persistence | None = Field(
+        default=None,
         description="Which data survives if all nodes fail. `off` keeps nothing, `snapshots` keeps a "
-        "snapshot that is up to an hour old, and `log` keeps all writes except those of the last second.",
+        "snapshot that is up to an hour old, and `log` keeps all writes except those of the last second. "
+        "Default: `log` with `eviction: noeviction`, and otherwise `snapshots`.",
     )
     min_replicas_to_write: Annotated[int, Field(ge=0, le=10, strict=True)] = Field(
         default=1,
         description="Number of replicas that must be connected for the primary to accept writes. With 0, a "
         "primary that is cut off from its replicas still accepts writes. Those writes are lost at a failover.",
     )
-    backup: bool = Field(
-        default=False,
-        description="Whether the backup nodes store snapshots of the data, and test restoring these snapshots.",
-    )
+    backup: BackupChoice = None
     accounts: dict[AccountName, CacheAccount] = Field(
         default={},
         description="Accounts of applications, by name. If there are no accounts, memcached requires no login.",
@@ -109,6 +109,13 @@ class Cache(Model):
     def service_port(self) -> int:
         """Return the port of the servers."""
         return self.port or DEFAULT_PORTS[self.engine]
+
+    @property
+    def effective_persistence(self) -> Persistence:
+        """Return what the servers write to disk. A cache that never evicts keys is a store, so it keeps a log."""
+        if self.engine not in REPLICATED_ENGINES:
+            return "off"
+        return self.persistence or ("log" if self.eviction == "noeviction" else "snapshots")
 
     @property
     def balancers(self) -> tuple[str, ...]:

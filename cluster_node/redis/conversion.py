@@ -10,6 +10,7 @@ import os
 import pwd
 from pathlib import Path
 
+from cluster_node.redis.append_only import stop_log
 from cluster_node.redis.connection import Connection
 from cluster_node.redis.saving import save_snapshot
 from cluster_node.redis.settings import Settings
@@ -30,8 +31,7 @@ def save_for_other_engine(settings: Settings) -> None:
         if ("valkey_version" in server.info("server")) != (settings.engine == "valkey"):
             server.call("CLIENT", "PAUSE", PAUSE_SECONDS * 1000, "WRITE")
             save_snapshot(server)
-            server.call("CONFIG", "SET", "appendonly", "no")
-            server.call("CONFIG", "REWRITE")
+            stop_log(server, settings)
 
 
 def adopt_data_files(settings: Settings) -> None:

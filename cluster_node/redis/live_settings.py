@@ -4,6 +4,7 @@ import shlex
 from collections.abc import Iterator
 from pathlib import Path
 
+from cluster_node.redis.append_only import apply_append_only
 from cluster_node.redis.connection import Connection
 from cluster_node.redis.settings import Settings
 
@@ -36,11 +37,11 @@ def read_directives(path: str) -> Iterator[tuple[str, str]]:
 def apply_settings(settings: Settings) -> None:
     """Apply changed settings, accounts and certificates.
 
-    `appendonly` is set here, on the running server, and not before the server starts. If a server started with
-    `appendonly yes` but had no append-only log yet, it would start empty instead of loading its snapshot.
+    The append-only log comes first, so that snapshots end only when it is complete.
     """
-    desired = {**read_config(settings.live), "appendonly": "yes" if settings.append_only else "no"}
+    desired = read_config(settings.live)
     with Connection(settings.login, settings.address, settings.port, REPLY_SECONDS) as server:
+        apply_append_only(server, settings, takes_snapshots=bool(desired["save"]))
         for name, value in desired.items():
             current = server.call("CONFIG", "GET", name)[1:]
             if current != [value] and not is_set_by_a_guard(settings, name, "".join(current)):

@@ -19,6 +19,7 @@ from cluster_node.redis.state_files import (
     SERVER_FILE,
     followed_primary,
     has_append_only_file,
+    is_log_newer,
     read_lines,
     server_lines,
     updated_sentinel_lines,
@@ -53,12 +54,20 @@ def choose_role(settings: Settings) -> None:
         update_links(settings)
     adopt_data_files(settings)
     lines = read_lines(path)
-    kept_lines = (
-        lines if has_append_only_file(settings) else [line for line in lines if not line.startswith(APPEND_ONLY)]
-    )
-    new_lines = server_lines(kept_lines, settings, new_primary)
+    new_lines = server_lines(log_lines(settings, lines), settings, new_primary)
     if new_lines != lines:
         write_lines(settings, path, new_lines)
+
+
+def log_lines(settings: Settings, lines: list[str]) -> list[str]:
+    """Return the directive that decides whether the server loads its append-only log, or else its snapshot.
+
+    `lines` may not mention the log although it has the newest data. That is so if a restore was undone before the
+    restored server had begun its own log.
+    """
+    if settings.append_only and is_log_newer(settings):
+        return [f"{APPEND_ONLY}yes"]
+    return [line for line in lines if line.startswith(APPEND_ONLY) and has_append_only_file(settings)]
 
 
 def check_site(settings: Settings, last_primary: str, new_primary: str) -> None:

@@ -17,6 +17,7 @@ from cluster_node.redis.settings import Settings
 
 SERVER_FILE, SENTINEL_FILE = "server.conf", "sentinel.conf"
 SNAPSHOT, LOG_FOLDER = "dump.rdb", "appendonlydir"  # where the server stores its data
+OLD_LOG = "appendonly.aof"  # the append-only log before Redis 7
 APPEND_ONLY = "appendonly "  # the directive that turns the append-only log on or off
 PRIORITY, NEVER_PROMOTE = "replica-priority", 0  # a replica starts with this value (see priority.py)
 # The directives in which Sentinel records its state.
@@ -40,7 +41,7 @@ def data_files(folder: str | Path) -> dict[Path, int]:
     """Return the inode of each file in which a server stores its data, by its path relative to `folder`."""
     paths = (
         *Path(folder).glob(SNAPSHOT),
-        *Path(folder).glob("appendonly.aof"),
+        *Path(folder).glob(OLD_LOG),
         *Path(folder, LOG_FOLDER).glob("*"),
     )
     inodes = {}
@@ -56,7 +57,14 @@ def has_append_only_file(settings: Settings) -> bool:
     If the log is turned on but does not exist, the server starts without any data.
     """
     folder = Path(settings.state)
-    return any((folder / LOG_FOLDER).glob("*.manifest")) or (folder / "appendonly.aof").exists()  # before Redis 7
+    return any((folder / LOG_FOLDER).glob("*.manifest")) or (folder / OLD_LOG).exists()
+
+
+def is_log_newer(settings: Settings) -> bool:
+    """Return whether a complete append-only log was written after the snapshot."""
+    log, snapshot = Path(settings.state, LOG_FOLDER), Path(settings.state, SNAPSHOT)
+    saved_at = snapshot.stat().st_mtime_ns if snapshot.exists() else 0
+    return any(log.glob("*.manifest")) and any(path.stat().st_mtime_ns > saved_at for path in log.iterdir())
 
 
 def write_lines(settings: Settings, path: Path, lines: Iterable[str]) -> None:

@@ -11,6 +11,7 @@ from cluster_node.base.waiting import wait_for_start
 from cluster_node.redis.connection import AnswerError, Client
 
 STOP_SECONDS = 60.0
+NEWER_FORMAT = "Can't handle RDB format version"
 
 
 class TemporaryServer:
@@ -54,7 +55,12 @@ class TemporaryServer:
         """Return why the server did not start, with the last line of its log."""
         try:
             with open(f"{self.folder}/log", encoding="utf-8", errors="replace") as file:
-                last_line = (file.read().strip().splitlines() or ["its log is empty"])[-1]
+                log = file.read().strip() or "its log is empty"
         except FileNotFoundError:
-            last_line = "it wrote no log"
-        return f"the server failed to start with the snapshot: {last_line}"
+            log = "it wrote no log"
+        if NEWER_FORMAT in log:
+            return (
+                f"{self.engine}-server on this node is older than the cache's, and cannot read the snapshot. "
+                "Next: give the backup node the operating system release of the cache's nodes"
+            )
+        return f"the server failed to start with the snapshot: {log.splitlines()[-1]}"

@@ -15,7 +15,7 @@
       ansible.builtin.include_tasks: ../shared/tasks/settings.yml
       vars:
         redis_memory_megabytes: 65
-        redis_persistence: log
+        redis_persistence: snapshots
         redis_accounts: []
         drift_restarted: false
         # The role reloads the server here, which is allowed. To detect only a restart, compare only the PID.

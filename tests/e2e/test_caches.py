@@ -445,6 +445,7 @@ def test_the_cache_starts_after_a_power_loss_of_all_nodes(cache: Cache) -> None:
     """One replica stays off at first. The former primary must accept writes without waiting for it."""
     cache.wait_until_ready()
     last = next(node for node in reversed(NODES) if node != cache.primary())
+    cache.call("SET", "before the power loss", "kept")  # no snapshot has this key
     for node in NODES:
         cache.stack.lab.kill(node)
     for node in NODES:
@@ -453,6 +454,7 @@ def test_the_cache_starts_after_a_power_loss_of_all_nodes(cache: Cache) -> None:
     with Writers(VIP, PORT, cache.login):
         cache.stack.lab.start(last)
     cache.wait_until_ready()
+    assert cache.call("GET", "before the power loss") == "kept"
     check_up_changes_nothing(cache)
 
 

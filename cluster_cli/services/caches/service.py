@@ -9,6 +9,7 @@ from cluster_cli.services.caches.alerts import alerts
 from cluster_cli.services.caches.clients import client_settings
 from cluster_cli.services.caches.drills import drills
 from cluster_cli.services.caches.frontends import frontends
+from cluster_cli.services.caches.holdings import holdings
 from cluster_cli.services.caches.listeners import redis_listeners
 from cluster_cli.services.caches.members import members
 from cluster_cli.services.caches.metrics import targets
@@ -17,7 +18,7 @@ from cluster_cli.services.caches.precheck import PRECHECK
 from cluster_cli.services.caches.rules import RULES, software
 from cluster_cli.services.caches.secrets import SECRETS
 from cluster_cli.services.caches.sites import check_sites_can_work_alone
-from cluster_cli.services.caches.snapshots import STATE_FOLDER, check_cache_backups, snapshots
+from cluster_cli.services.caches.snapshots import STATE_FOLDER, check_cache_backups, stores
 from cluster_cli.services.caches.status import STATUS
 from cluster_cli.services.caches.variables import METRICS_UNIT, caches_by_node, redis_caches, redis_vars
 from cluster_cli.topology.load_balancers import LoadBalancer
@@ -116,7 +117,8 @@ CACHES = Service(
     dashboards="cluster_cli.services.caches.dashboards",
     status=(STATUS,),
     precheck=PRECHECK,
-    stores=snapshots,
+    stores=stores,
+    holdings=holdings,
     drills=drills,
     stop_if_removed=(
         SERVER_UNIT,
@@ -132,6 +134,7 @@ CACHES = Service(
     needs=("certificates",),
     accounts=accounts,
     data_folders={STATE_FOLDER: "the keys of the cache"},
+    backed_up=(STATE_FOLDER,),
     data_advice=DATA_ADVICE,
     masked_units=("redis-server.service", "valkey-server.service"),
 )

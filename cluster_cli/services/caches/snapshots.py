@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.snapshots import Snapshots
+from cluster_cli.contract.stores import Unsaved
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.model import Topology
@@ -14,31 +15,30 @@ DATA_FILES = ("dump.rdb", "appendonlydir")
 UNITS = ("cluster-sentinel", "cluster-cache")
 
 
-def snapshots(topology: Topology) -> Iterator[Snapshots]:
-    """Yield the snapshots of caches that are backed up."""
-    for name, cache in redis_caches(topology).items():
-        if cache.backup:
-            yield Snapshots(
-                name=name,
-                place=("caches", name),
-                nodes=cache.nodes,
-                paths=tuple(f"{STATE_FOLDER}/{name}/{file}" for file in DATA_FILES),
-                program="redis.snapshots",
-                units=UNITS,
-                unit_seconds=900 + mebibytes(cache.memory) // 8,  # enough to save or load 8 MiB/s
-                packages=(f"redis/server:{cache.engine}",),
-                unused_units=(f"{cache.engine}-server.service",),
-            )
+def stores(topology: Topology) -> Iterator[Snapshots | Unsaved]:
+    """Yield the store of each cache."""
+    for name, cache in topology.caches.items():
+        if cache.effective_persistence == "off":
+            yield Unsaved(name, "cache", ("caches", name), "it keeps its keys only in memory")
+            continue
+        yield Snapshots(
+            name=name,
+            kind="cache",
+            place=("caches", name),
+            backup=cache.backup,
+            nodes=cache.nodes,
+            paths=tuple(f"{STATE_FOLDER}/{name}/{file}" for file in DATA_FILES),
+            program="redis.snapshots",
+            units=UNITS,
+            unit_seconds=900 + mebibytes(cache.memory) // 8,  # enough to save or load 8 MiB/s
+            packages=(f"redis/server:{cache.engine}",),
+            unused_units=(f"{cache.engine}-server.service",),
+        )
 
 
 def check_cache_backups(topology: Topology) -> Iterator[Problem]:
-    """Report caches that cannot be backed up."""
+    """Report caches that ask for a backup, but write nothing to disk."""
     for name, cache in redis_caches(topology).items():
-        if not cache.backup:
-            continue
-        path = ("caches", name, "backup")
-        if topology.backup is None:
-            yield Problem(path, "there is no backup node for this cache", "add a section `backup` with `nodes`")
-        if cache.persistence == "off":
+        if cache.backup and cache.persistence == "off":
             message = "a cache that writes no snapshots cannot be backed up"
-            yield Problem(path, message, "change `persistence`, or remove `backup`")
+            yield Problem(("caches", name, "backup"), message, "change `persistence`, or remove `backup`")

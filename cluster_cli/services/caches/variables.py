@@ -49,7 +49,7 @@ def redis_vars(topology: Topology, node: str) -> dict[str, Any]:
         "redis_sentinels": nodes_with_addresses(address_of, cache.voters),
         "redis_memory_megabytes": mebibytes(cache.memory),
         "redis_eviction": cache.eviction,
-        "redis_persistence": cache.persistence,
+        "redis_persistence": cache.effective_persistence,
         "redis_min_replicas": cache.min_replicas_to_write,
         "redis_accounts": [
             {

@@ -10,7 +10,7 @@ redis_sentinels: []
 redis_site: []
 redis_memory_megabytes: 1024
 redis_eviction: noeviction
-redis_persistence: snapshots
+redis_persistence: "{{ 'log' if redis_eviction == 'noeviction' else 'snapshots' }}"
 redis_min_replicas: 1
 # Accounts of applications, for example [{name: shop, secret: cache_cache.shop, keys: ['*'], rights: write}].
 redis_accounts: []

@@ -56,7 +56,9 @@ argument_specs:
       redis_persistence:
         type: str
         choices: ['off', snapshots, log]
-        description: How the data is saved to disk (not at all, as snapshots, or as a log of all writes).
+        description: >-
+          How the data is saved to disk (not at all, as snapshots, or as a log of all writes). The default is the log if no keys
+          are evicted, and otherwise snapshots.
       redis_min_replicas:
         type: int
         description: Minimum number of connected replicas. With fewer, the primary refuses writes.

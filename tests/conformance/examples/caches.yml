@@ -8,7 +8,7 @@ nodes:
   n[1:4]: {}
 
 caches:
-  sessions: {nodes: [n1, n2, n3], memory: 64m, accounts: {shop: {}}, backup: true}
+  sessions: {nodes: [n1, n2, n3], memory: 64m, accounts: {shop: {}}}
   pages: {engine: memcached, nodes: [n1, n2], memory: 64m}
 
 logs: {nodes: [n1, n2], queue: 64m}
