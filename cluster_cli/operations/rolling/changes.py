@@ -88,6 +88,7 @@ def apply_topology(
     only: Sequence[str] = (),
     is_last: bool = True,
     erase_disks: Sequence[str] = (),
+    accept_losses: Sequence[str] = (),
 ) -> Outcome:
     """Apply the topology, and report the result.
 
@@ -97,6 +98,7 @@ def apply_topology(
         is_last: Whether this is the final step of a command that applies the topology several times. The nodes
             are tested only after that step.
         erase_disks: The disks that may be erased, each as NODE:DEVICE.
+        accept_losses: The fields or sections whose losses need no question.
     """
     workspace = Workspace.open(options.cluster)
     request = Request(
@@ -105,6 +107,7 @@ def apply_topology(
         to_remove=[node for node in removed_nodes(workspace) if node in removed] if removed else (),
         removed=removed,
         erase_disks=erase_disks,
+        accept_losses=accept_losses,
         debug=options.debug,
         replace_services=options.yes,
     )

@@ -112,13 +112,13 @@ class Trial:
         """Delete a server. The bounds in the topology are the consent."""
         return remove_nodes(Removal(cluster=self.options.cluster, nodes=[node], yes=True)).code
 
-    def write_and_apply(self, change: TopologyChange) -> Exit:
+    def write_and_apply(self, change: TopologyChange, *accept_losses: str) -> Exit:
         """Write the file and apply it. The nodes are not tested, because that would add to their load."""
         result = Result("tune", ())
         if change.diff:
             report_diff(change, result)
             change.write(self.workspace.paths.lock)
-        return Exit(apply_topology(self.options, result, is_last=False).code)
+        return Exit(apply_topology(self.options, result, is_last=False, accept_losses=accept_losses).code)
 
     def watch(self, proposal: Proposal, before: Measurements) -> tuple[Verdict, Measurements]:
         """Watch the cluster. Failures end that early. Any other bad result must show in a second period, too."""
@@ -159,7 +159,8 @@ class Trial:
                     hint=f"undo the change in the file or keep it; delete {workspace.paths.state / FILE_NAME}; "
                     "then: cluster up",
                 )
-            code = self.write_and_apply(TopologyChange(path, text, trying["old"], workspace.topology))
+            change = TopologyChange(path, text, trying["old"], workspace.topology)
+            code = self.write_and_apply(change, "caches")  # a cache may return to its smaller memory
         if code not in (Exit.OK, Exit.VERIFY_FAILED):
             hint = "mend the failure above, then repeat the command, which takes the change back first"
             raise ClusterError(f"this change could not be taken back: {trying['change']}", hint=hint)

@@ -23,9 +23,13 @@ def holdings(topology: Topology) -> Iterator[Holding]:
             continue
         yield Holding(path, "its keys are no longer served", (engine, *locators(cache)))
         for account, row in cache.accounts.items():
-            if "*" not in row.keys:
-                keys = Locator("keys", row.keys, "the account no longer sees some of its keys", "superset")
-                yield Holding(f"{path}.accounts.{account}", "", (keys,))
+            effect, advice = (
+                "the account no longer sees some of its keys",
+                "keep the old patterns beside the new ones",
+            )
+            yield Holding(
+                f"{path}.accounts.{account}", "", (Locator("keys", row.keys, effect, "superset", advice=advice),)
+            )
 
 
 def locators(cache: Cache) -> Iterator[Locator]:

@@ -9,7 +9,7 @@ from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
 from cluster_cli.topology.caches import CLUSTER_ACCOUNT, REPLICATED_ENGINES, Cache, cache_account
 from cluster_cli.topology.model import Topology
 
-UNCHANGED = "no node was changed"
+UNCHANGED = "nothing was changed"
 
 
 def check_caches(topology: Topology, outputs: NodeOutputs, accepted: ValidSecrets) -> None:

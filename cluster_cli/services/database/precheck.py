@@ -19,7 +19,7 @@ def refuse_other_database(topology: Topology, outputs: NodeOutputs, _accepted: V
                     f"{node} runs database `{other}`, which cannot become database `{name}`",
                     where=f"databases.{name}",
                     why="the name identifies a database's replication, its passwords and its backups",
-                    hint=f"no node was changed; keep the name `{other}`. To use {node} for another database, "
+                    hint=f"nothing was changed; keep the name `{other}`. To use {node} for another database, "
                     "stop its server and move the content of /var/lib/mysql away",
                 )
 

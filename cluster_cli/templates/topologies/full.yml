@@ -291,9 +291,9 @@ caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a
     port: 6379
     memory: 64m
     eviction: noeviction # refuse writes when memory is full; or `allkeys-lru`: delete the least recently used keys
-    persistence: snapshots # or `log` (store every write), or `off` (all data is lost if all nodes fail)
+    persistence: log # store every write; or `snapshots` (up to an hour old), or `off` (all data is lost if all nodes fail)
     min_replicas_to_write: 1
-    backup: true # the backup nodes store snapshots, and test that they can be restored
+    backup: true # the default if there is a section `backup`; `false` opts out
     accounts: # `cluster secrets show cache_sessions.shop` shows the password
       shop: {keys: ["*"], rights: write} # or `read`; or `owner`, which also allows listing and deleting all keys
       # jobs: {commands: [CLIENT LIST]} # further commands that the rights do not include
@@ -332,7 +332,7 @@ coordination: # small stores for locks, leader elections and configuration
     quota: 2g # the size limit of the data, beyond which writes fail; for ZooKeeper, use `memory: 512m` instead
     # open_prefixes: [/spark/] # ZooKeeper only: keys that members and clients can use without an account
     # max_session: 1m # ZooKeeper only: how long a silent client keeps its locks at most
-    backup: true # the backup nodes store snapshots, and test that they can be restored
+    backup: true # the default if there is a section `backup`; `false` opts out
 
 # Disks that nodes reach by iSCSI, over several paths.
 # san:
