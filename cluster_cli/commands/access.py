@@ -95,7 +95,13 @@ def grant(cluster: Path, name: str, key: Path, life: str | None) -> None:
 
     workspace = Workspace.open(cluster)
     milliseconds = parse_lifetime(life) if life else workspace.topology.access.life
-    with record_command(workspace, "access-grant", {"operator": name, "milliseconds": milliseconds}, locked=False):
+    with record_command(
+        workspace,
+        "access-grant",
+        {"operator": name, "milliseconds": milliseconds},
+        locked=False,
+        uses_secrets=True,
+    ):
         certificate, path = grants.issue_certificate(workspace, name, key, timedelta(milliseconds=milliseconds))
     click.echo(f"{path}: {certificate.id}, role {certificate.role}, valid until {certificate.until}")
     click.echo(f"to revoke it earlier: {command_line(workspace, f'access revoke {certificate.id}')}", err=True)

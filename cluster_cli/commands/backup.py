@@ -213,7 +213,9 @@ def keys(context: click.Context, cluster: Path, confirmed: bool, target: Path | 
         return
     if target is None and not sys.stdout.isatty():
         raise click.UsageError("standard output is not a terminal; write the sheet to a file with --to FILE")
-    with record_command(workspace, "backup-keys", {"nodes": nodes, "to": str(target or "")}, locked=False):
+    with record_command(
+        workspace, "backup-keys", {"nodes": nodes, "to": str(target or "")}, locked=False, uses_secrets=True
+    ):
         text = recovery_sheet.sheet_text(workspace)
         if target:
             recovery_sheet.write_sheet(text, target)

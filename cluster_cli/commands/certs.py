@@ -116,10 +116,13 @@ def authority(cluster: Path) -> None:
     """
     from cluster_cli.base.certificates import fingerprint, read_chain
     from cluster_cli.render.workspace import Workspace
+    from cluster_cli.runs.identity import confirm_secrets
     from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
 
-    tls_authority = tls_authority_of(Workspace.open(cluster))
-    is_new = not tls_authority.exists()
+    workspace = Workspace.open(cluster)
+    tls_authority = tls_authority_of(workspace)
+    if is_new := not tls_authority.exists():
+        confirm_secrets(workspace)
     text = tls_authority.root_certificate()
     click.echo(text, nl=False)
     click.echo(f"SHA-256 fingerprint: {fingerprint(read_chain(text)[0])}", err=True)
@@ -167,7 +170,7 @@ def browser(cluster: Path, days: int, passphrase_file: Path | None, file: Path) 
 
     workspace = Workspace.open(cluster)
     authority = tls_authority_of(workspace)
-    with record_command(workspace, "certs-browser", {"file": str(file), "days": days}):
+    with record_command(workspace, "certs-browser", {"file": str(file), "days": days}, uses_secrets=True):
         refuse_to_overwrite(file)
         password = read_passphrase(passphrase_file, confirm=True)
         name = workspace.topology.name
@@ -211,7 +214,7 @@ def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
 
     workspace = Workspace.open(cluster)
     authority = tls_authority_of(workspace)
-    with record_command(workspace, "certs-take-offline", {"file": str(file)}):
+    with record_command(workspace, "certs-take-offline", {"file": str(file)}, uses_secrets=True):
         offline_root.refuse_to_overwrite(file)
         authority.issuing()
         authority.root()
@@ -241,7 +244,7 @@ def bring_online(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
     from cluster_cli.security.certificates.cluster_certificates import tls_authority_of
 
     workspace = Workspace.open(cluster)
-    with record_command(workspace, "certs-bring-online", {"file": str(file)}):
+    with record_command(workspace, "certs-bring-online", {"file": str(file)}, uses_secrets=True):
         offline_root.bring_online(
             tls_authority_of(workspace), file, read_passphrase(passphrase_file, confirm=False)
         )

@@ -46,7 +46,10 @@ def list_runners(context: click.Context, cluster: Path, output: str) -> None:
 
 @command.command("setup", short_help="Install or repair the runners.")
 @cluster_argument
-def setup(cluster: Path) -> None:
+@click.option(
+    "--new-keys", is_flag=True, help="Also set up runners that trust other keys than those in the secrets."
+)
+def setup(cluster: Path, new_keys: bool) -> None:
     """Install Receptor and this version of `cluster` on every runner, by SSH.
 
     Other commands do this themselves if a runner refuses the connection, or
@@ -55,7 +58,7 @@ def setup(cluster: Path) -> None:
     from cluster_cli.operations.runners.site import Site
     from cluster_cli.render.workspace import Workspace
 
-    site = Site.of(Workspace.open(cluster))
+    site = Site.of(Workspace.open(cluster), new_keys=new_keys)
     if errors := site.set_up(list(site.runners)):
         raise next(iter(errors.values()))
     click.echo(f"ready: {', '.join(site.runners)}")

@@ -12,6 +12,7 @@ from cluster_cli.commands.options import (
     output_option,
     pass_to_subcommands,
     plain_option,
+    yes_option,
 )
 
 
@@ -120,6 +121,26 @@ def rotate(context: click.Context, cluster: Path, name: str, keep_old: bool) -> 
         click.echo(f"{name} has a new value, and the old one still works")
         click.echo(f"next: use the new value in your applications, then: {continue_command}", err=True)
     context.exit(int(result.code))
+
+
+@command.command(short_help="Let the nodes accept secrets that you replaced or lost.")
+@cluster_argument
+@yes_option
+def accept(cluster: Path, yes: bool) -> None:
+    """Let the nodes accept the secrets file as it is now. You must type the cluster's name to confirm.
+
+    Each node records which secrets it belongs to. Commands refuse a secrets
+    file that is missing, out of date, or from another cluster. Use this
+    command after you have deleted a secret to get a new value, or if the
+    secrets are lost for good. It changes only the record. The next
+    `cluster up` generates missing secrets, and installs them.
+    """
+    from cluster_cli.operations.identity import accept_secrets
+    from cluster_cli.render.workspace import Workspace, short_path
+
+    workspace = Workspace.open(cluster)
+    click.echo(f"accepted by: {', '.join(accept_secrets(workspace, yes=yes))}")
+    click.echo(f"next: cluster up {short_path(workspace)}", err=True)
 
 
 @command.command(short_help="Encrypt the secrets file with a new key.")

@@ -39,9 +39,7 @@ def uninstall(
     """Uninstall the cluster from `nodes`, by default from all. Return the exit code and the reports."""
     verb, arguments = ("node-remove", {"nodes": nodes}) if nodes else ("down", {})
     stages = [CONTACT, REMOVE_STAGE.name]
-    with record_run(workspace, verb, stages, arguments=arguments, detail=detail, skip_secrets=not nodes) as run:
-        if not nodes:
-            disable_hosts(workspace)
+    with record_run(workspace, verb, stages, arguments=arguments, detail=detail) as run:
         outcome, undone = remove_from_machines(run, nodes)
         run.code = outcome.code
     for node_result in undone:
@@ -63,6 +61,8 @@ def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, 
             reports.append(Uninstalled(event.node, **json.loads(event.diff)))
 
     contacted = contact_all(run, outcome, nodes)
+    if not nodes:
+        disable_hosts(run.workspace)
     reachable = prepare_removal(run, contacted)
     if contacted and not reachable:  # to Ansible, an empty list would mean all nodes
         return outcome, reports

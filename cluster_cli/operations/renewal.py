@@ -57,9 +57,9 @@ def renew(run: Run, *, nodes: Sequence[str] = (), names: Sequence[str] = (), for
     `names` and `nodes` select the certificates. By default, all are selected. The services are reloaded on one
     node at a time. Afterwards, the certificates that they serve are verified.
     """
-    make_secrets(run)
     outcome = Outcome()
     reachable = contact_all(run, outcome, nodes)
+    make_secrets(run)
     order_due(run, names, force=force)
     inventory = run.workspace.render()
     inventory_to_apply = mark_for_renewal(inventory, nodes, names) if force else inventory

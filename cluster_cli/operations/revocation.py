@@ -7,6 +7,7 @@ from cluster_cli.operations.up import CONTACT, contact_all
 from cluster_cli.render import edit
 from cluster_cli.render.stages import STAGES
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.identity import confirm_secrets
 from cluster_cli.runs.outcome import Outcome, report_errors
 from cluster_cli.runs.run import record_run
 from cluster_cli.runs.runner import converge
@@ -24,6 +25,7 @@ def revoke(workspace: Workspace, entries: Sequence[str]) -> Exit:
     arguments = {"revoked": list(entries)}
     with record_run(workspace, "access-revoke", [CONTACT, STAGE.name], arguments=arguments) as run:
         if entries:
+            confirm_secrets(workspace)
             edit.revoke(workspace.paths.topology, entries)
         outcome = Outcome()
         reachable = contact_all(run, outcome, ())

@@ -7,6 +7,7 @@ from cluster_cli.base.errors import Exit
 from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.operations.up import back_up_own_files, planned_stage_names, up
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.identity import confirm_secrets
 from cluster_cli.runs.outcome import report_errors, write_report
 from cluster_cli.runs.run import record_run
 from cluster_cli.security.secrets import rotate
@@ -34,6 +35,7 @@ class Rotated:
 def rotate_secret(workspace: Workspace, request: Rotation) -> Rotated:
     """Start or continue a rotation. Stop at the first step that fails."""
     declaration = rotate.require_rotatable(workspace, request.name)
+    confirm_secrets(workspace)
     secrets = Secrets.open(workspace.paths.secrets, workspace.topology.name)
     step: Step | None = rotate.current_step(secrets, declaration)
     while step:

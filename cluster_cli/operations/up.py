@@ -16,10 +16,13 @@ from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import Inspection, inspect_nodes
 from cluster_cli.operations.existing.losses import require_accepted
 from cluster_cli.operations.existing.services import ReplacedService
+from cluster_cli.operations.identity import compare_with_stored_copy, confirm_before_creating
 from cluster_cli.operations.removed_nodes import postpone_removal, remove
 from cluster_cli.providers.interface import Note
 from cluster_cli.providers.lifecycle import start_nodes
 from cluster_cli.render.stages import CERTIFICATE_STAGES, LAB, Stage, stages_for
+from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.identity import record_secrets
 from cluster_cli.runs.in_order import converge_in_order
 from cluster_cli.runs.node_state.work import Work, delete_records, plan_work, record_applied_roles, report_skipped
 from cluster_cli.runs.outcome import Outcome
@@ -28,7 +31,11 @@ from cluster_cli.runs.runner import ConvergeResult, converge, merge_results
 from cluster_cli.runs.schedule import has_core_per_node
 from cluster_cli.runs.verify import VerifyResult, preload_test_modules, verify
 from cluster_cli.security.access.operator_key import ssh_authority_of
-from cluster_cli.security.certificates.cluster_certificates import prepare_certificates, tls_authority_of
+from cluster_cli.security.certificates.cluster_certificates import (
+    prepare_certificates,
+    refuse_bad_certificates,
+    tls_authority_of,
+)
 from cluster_cli.security.secrets.declared import needed_secrets
 from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
 from cluster_cli.security.secrets.playbook_secrets import refuse_role_variables
@@ -106,7 +113,11 @@ def up(
         from cluster_cli.operations.bundles.install import deliver, open_supply  # slow to import
 
         supply = open_supply(workspace)
-    make_secrets(run)
+    if workspace.topology.traits.creates_nodes:
+        confirm_before_creating(workspace)
+        make_secrets(run)
+    else:
+        refuse_bad_inputs(workspace)
     if verifying:
         preload_test_modules()
     if (
@@ -124,6 +135,8 @@ def up(
     reachable = contact_all(run, outcome, nodes)
     if only_creates_nodes(only):
         return outcome
+    if not workspace.topology.traits.creates_nodes:  # the contact has shown that the nodes have no other secrets
+        make_secrets(run)
     stages = stages_for(set(workspace.render().groups()), tuple(only), workspace.stages)
     has_sites = "sites" in {stage.name for stage in stages}
     if has_sites:
@@ -136,6 +149,7 @@ def up(
     replace_services(run, inspection.replaced, consent)
     for loss in inspection.losses:
         run.emit(Step(EXISTING, f"accepted: {loss.name}: {loss.text}", keep=True))
+    record_secrets(workspace, {name: node for name, node in run.identities.items() if name in reachable})
     if supply:
         with run.stage(BUNDLE, TITLES[BUNDLE]):
             deliver(run, BUNDLE, supply, reachable, full=full)
@@ -324,6 +338,13 @@ def install_certificates(run: Run, before: ConvergeResult, reachable: Sequence[s
     return merge_results(before, result)
 
 
+def refuse_bad_inputs(workspace: Workspace) -> None:
+    """Raise TopologyError if the user's own certificates, secrets or variables are not usable."""
+    refuse_bad_certificates(workspace)
+    refuse_missing_secrets(workspace)
+    refuse_role_variables(workspace.topology, workspace.paths)
+
+
 def make_secrets(run: Run) -> None:
     """Create missing secrets and certificates. This must happen before any node is changed."""
     workspace = run.workspace
@@ -350,6 +371,7 @@ def contact_all(run: Run, outcome: Outcome, nodes: Sequence[str]) -> list[str]:
         ):
             run.emit(Step(CONTACT, warning, keep=True))
         contact.refuse_changed_keys(contacts)
+        compare_with_stored_copy(run.workspace, run.identities)
         selected = {name: row for name, row in contacts.items() if not nodes or name in nodes}
         outcome.unreachable = contact.unusable_node_errors(selected)
         reachable = [name for name, row in selected.items() if row.verdict == "ok"]

@@ -30,7 +30,7 @@ from cluster_cli.nodes.lock.lease import LEASE_FILE, Lease, control_id
 from cluster_cli.nodes.lock.nodes import contact_and_lock, lock_known_nodes
 from cluster_cli.render.designs import design_version
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs import lock
+from cluster_cli.runs import identity, lock
 from cluster_cli.runs.history import chain, last_runs, rundir
 from cluster_cli.runs.history.journal import Journal, read
 from cluster_cli.runs.history.timing import estimate_stage_seconds
@@ -51,6 +51,7 @@ class Run:
         listener: Receives the events.
         head: The history record of this run's start.
         lease: The locks that the run holds on the nodes.
+        any_secrets: Whether the run may go on if the nodes belong to other secrets.
         redact: Removes secrets from output.
         code: The exit code. The command sets it before the run ends.
         summary: Additional data for the RunEnded event. The command sets it before the run ends.
@@ -61,6 +62,7 @@ class Run:
     listener: Listener
     head: chain.Head
     lease: Lease
+    any_secrets: bool = False
     redact: Redactor = NO_SECRETS
     code: Exit = Exit.OK
     summary: dict[str, object] = field(default_factory=dict)
@@ -92,15 +94,30 @@ class Run:
             self.emit(StageEnded(name, round(monotonic() - started_at, 3), 0, failed, 0))
 
     def contact_nodes(self) -> dict[str, Contact]:
-        """Contact the nodes and lock them. Raises ClusterError (exit 75) if another run holds a lock."""
-        return contact_and_lock(self.workspace, self.lease, self.lock_request, str(self.head), self.report_waiting)
+        """Contact the nodes and lock them.
+
+        Raises ClusterError if another run holds a lock (exit 75), or a node belongs to other secrets (exit 2).
+        """
+        found = contact_and_lock(
+            self.workspace, self.lease, self.lock_request, str(self.head), self.report_waiting
+        )
+        self.check_identities()
+        return found
 
     def lock_nodes(self) -> None:
-        """Lock the nodes for a run that has no `contact` stage.
-
-        Raises ClusterError (exit 75) if another run holds a lock.
-        """
+        """Lock the nodes for a run that has no `contact` stage. Raises the same errors as `contact_nodes`."""
         lock_known_nodes(self.workspace, self.lease, self.lock_request, self.report_waiting)
+        self.check_identities()
+
+    @property
+    def identities(self) -> identity.Identities:
+        """For each node that has answered, the secrets that it belonged to when the run began."""
+        return self.lease.identities
+
+    def check_identities(self) -> None:
+        """Raise ClusterError (exit 2) if a node belongs to other secrets."""
+        if not self.any_secrets:
+            identity.refuse_other_secrets(identity.secrets_of(self.workspace), self.identities)
 
     @property
     def lock_request(self) -> str:
@@ -131,7 +148,7 @@ def record_run(
     arguments: Mapping[str, object],
     stage_nodes: Mapping[str, Sequence[str]] | None = None,
     detail: Detail = None,
-    skip_secrets: bool = False,
+    any_secrets: bool = False,
     locked: bool = True,
 ) -> Iterator[Run]:
     """Hold the cluster's lock and record the run until the block ends.
@@ -143,7 +160,7 @@ def record_run(
     that error's exit code, and the error is raised again.
 
     Args:
-        skip_secrets: Whether to skip reading the secrets, so that their key is not required.
+        any_secrets: Whether the run may go on if the nodes belong to other secrets.
         locked: Whether to hold the lock. A run that changes nothing does not need it.
     """
     state = workspace.paths.state
@@ -162,12 +179,11 @@ def record_run(
             listen = current_caller().listen
             listen(RunPlanned(expected_seconds, stage_nodes or {}, detail))
             lease = Lease(folder.name, control_id(state), lock.owner_info(verb), folder.path / LEASE_FILE)
-            run = Run(workspace, folder, fan_out(journal, listen), entry.head, lease)
+            run = Run(workspace, folder, fan_out(journal, listen), entry.head, lease, any_secrets)
             nodes = tuple(workspace.topology.nodes)
             run.emit(RunStarted(folder.name, workspace.topology.name, verb, tuple(stages), nodes))
             try:
-                if not skip_secrets:
-                    run.load_secrets()
+                run.load_secrets()
                 if locked and CONTACT_STAGE not in stages:
                     run.lock_nodes()
                 yield run
@@ -197,15 +213,23 @@ def store_run_afterwards(workspace: Workspace) -> Iterator[None]:
 
 @contextmanager
 def record_command(
-    workspace: Workspace, verb: str, arguments: Mapping[str, object], *, locked: bool = True
+    workspace: Workspace,
+    verb: str,
+    arguments: Mapping[str, object],
+    *,
+    locked: bool = True,
+    uses_secrets: bool = False,
 ) -> Iterator["HistoryEntry"]:
     """Record in the history who runs a command that has no stages, and how the command ends.
 
     Args:
         locked: Whether to hold the cluster's lock during the block.
+        uses_secrets: Whether the command may generate or hand out secrets. The nodes must then belong to them.
     """
     cluster_lock = lock.held(workspace.paths.lock, verb) if locked else nullcontext()
     with cluster_lock, record_in_history(workspace, verb, rundir.new_name(verb), arguments) as entry:
+        if uses_secrets:
+            identity.confirm_secrets(workspace)
         yield entry
 
 

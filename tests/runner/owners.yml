@@ -64,6 +64,7 @@ e2e/fleet: [cluster_cli/operations/fleet/*, cluster_cli/commands/*fleet.py, clus
 e2e/full_template: [cluster_cli/templates/topologies/full.yml]
 e2e/hadoop: [hadoop]
 e2e/host_systems: [ssh_trust, access, login_files, audit, selinux, roles/logs/*launcher*]
+e2e/identity: [identity, cluster_cli/*/identity.py, cluster_node/sent/identity.py, cluster_cli/nodes/lock/*]
 e2e/killed_drills: *drills
 e2e/listed_machines: [cluster_cli/operations/machine_lists/*]
 e2e/kubernetes: &kubernetes [kubernetes, cluster_cli/*/kubernetes*, cluster_cli/providers/containers/nesting.py]

@@ -12,7 +12,7 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.host import Host
-from cluster_cli.nodes import sessions, ssh
+from cluster_cli.nodes import identity, sessions, ssh
 from cluster_cli.nodes.lock.errors import lock_lost_error, lock_storage_error, lock_taken_error
 from cluster_node.sent import lock
 
@@ -37,6 +37,7 @@ class Lease:
         owner: The user, machine, process and command that started the run.
         file: The file that holds the expiry time of the lease, in seconds of CLOCK_BOOTTIME.
         hosts: The nodes that granted the lock.
+        identities: The identity of each node that answered the first request.
     """
 
     run: str
@@ -44,15 +45,20 @@ class Lease:
     owner: Mapping[str, object]
     file: Path
     hosts: tuple[Host, ...] = ()
+    identities: Mapping[str, Any] = field(default_factory=dict)
     expires_at: float = 0
     lost_error: ClusterError | None = None
     stop_event: Event = field(default_factory=Event)
     renewal_thread: Thread | None = None
 
     def build_request(self, action: str, seconds: float = LEASE_SECONDS, **extra: object) -> str:
-        """Return the Python program that performs `action` on a node. The node reads it from standard input."""
+        """Return the Python program that performs `action` on a node. The node reads it from standard input.
+
+        The first request of a run also asks for the node's identity, to save a round trip.
+        """
         fields = {"run": self.run, "control": self.control, "owner": self.owner, "seconds": seconds}
-        return f"{SOURCE}\nmain(json.loads({json.dumps(json.dumps({'action': action, **fields, **extra}))}))\n"
+        program = f"{SOURCE}\nmain(json.loads({json.dumps(json.dumps({'action': action, **fields, **extra}))}))\n"
+        return identity.READ_PROGRAM + program if action in ("take", "look") else program
 
     def send(
         self, hosts: Iterable[Host], action: str, connect_seconds: int = 10, **extra: Any
@@ -75,6 +81,7 @@ class Lease:
             start_time: The value of `boot_seconds()` when the request was sent.
         """
         self.hosts = tuple(host for host in hosts if replies.get(host.name, {}).get("state") == "held")
+        self.identities = {name: reply["identity"] for name, reply in replies.items() if reply.get("identity")}
         if taken := {name: reply for name, reply in replies.items() if reply["state"] == "taken"}:
             raise lock_taken_error(taken)
         if errors := {name: reply["why"] for name, reply in replies.items() if reply["state"] == "unable"}:
@@ -145,7 +152,7 @@ def write_atomically(path: Path, text: str) -> None:
 def parse_reply(output: str) -> Reply:
     """Extract the node's reply from its output. The result is empty if the output contains no reply."""
     rows = [line.split(" ", 1)[1] for line in output.splitlines() if line.startswith("cluster-lock ")]
-    return json.loads(rows[-1]) if rows else {}
+    return json.loads(rows[-1]) | {"identity": identity.parse_identity(output)} if rows else {}
 
 
 def control_id(state: Path) -> str:

@@ -27,6 +27,7 @@ from cluster_cli.operations.backups.bundle import (
 )
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.identity import secrets_of
 from cluster_cli.runs.run import Run, record_run
 from cluster_cli.security.secrets.declared import get_or_create_secret
 from cluster_cli.security.secrets.store import Secrets
@@ -209,10 +210,10 @@ def restore_into(workspace: Workspace, request: RestoreRequest, folder: Path) ->
     host = source_host(workspace, request.node)
     arguments = {"database": OWN_FILES, "into": str(folder), "backup": request.backup, "node": host.name}
     with (
-        record_run(workspace, "restore", ["restore"], arguments=arguments) as run,
+        record_run(workspace, "restore", ["restore"], arguments=arguments, any_secrets=True) as run,
         run.stage("restore", "Restore the cluster's own files"),
     ):
-        backup, bundle = fetch_bundle(host, recovery_key(workspace), request.backup or "")
+        backup, bundle = fetch_bundle(host, secrets_of(workspace).get(RECOVERY_KEY), request.backup or "")
         if not request.dry:
             restore_bundle(bundle, folder)
     result = {"id": backup, "into": str(folder), "files": sorted(bundle.files)}

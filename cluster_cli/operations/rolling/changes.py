@@ -12,6 +12,7 @@ from cluster_cli.operations.apply import Request, apply, with_new_addresses
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.topology_change import TopologyChange
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.identity import confirm_secrets
 from cluster_cli.runs.outcome import Outcome, report_outcome
 
 DRAINED = "drained"
@@ -68,6 +69,8 @@ def write_and_apply(workspace: Workspace, changed: TopologyChange, options: Opti
     report_diff(changed, result)
     if options.dry:
         return
+    if options.applying:
+        confirm_secrets(workspace)
     if changed.diff:
         changed.write(workspace.paths.lock)
     if options.applying:

@@ -9,6 +9,7 @@ from cluster_cli.operations.rolling.changes import Options, Result, apply_topolo
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.render.node_edits.disks import with_lab_disk, with_osd_disks
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.identity import confirm_secrets
 from cluster_cli.topology.disks import LAB_DISK
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import did_you_mean
@@ -56,6 +57,8 @@ def change_disk(request: DiskChange) -> Result:
     hint = "correct the command" if new else f"add another disk first: cluster disk add {name} DISK"
     changed = prepare_change(workspace, [name], edit, Refusal(f"the disks of {name} were not changed", hint))
     result = Result(f"disk {verb}", [name])
+    if request.applying:
+        confirm_secrets(workspace)
     report_diff(changed, result)
     if changed.diff and not request.dry:
         changed.write(workspace.paths.lock)

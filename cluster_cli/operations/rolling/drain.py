@@ -18,6 +18,7 @@ from cluster_cli.operations.rolling.traffic import direct_traffic
 from cluster_cli.operations.topology_change import Refusal, prepare_change
 from cluster_cli.render.node_edits.settings import remove_value, set_value
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.identity import confirm_secrets
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -48,6 +49,8 @@ def set_drained(options: Drain) -> Result:
         reason = f"{unchanged[0]} inherits `drained` from a YAML anchor or from `node_defaults`"
         raise ClusterError(refusal.message, why=reason, hint=f"change it in {changed.path}", code=Exit.USAGE)
     result = Result(verb, nodes)
+    if options.applying:
+        confirm_secrets(workspace)
     write_and_apply(workspace, changed, replace(options, applying=False), result)
     if options.applying and not options.dry:
         if drained:

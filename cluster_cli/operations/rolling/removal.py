@@ -22,6 +22,7 @@ from cluster_cli.operations.upgrade.safety import add_node_hint
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.node_edits.removing import remove, remove_references, remove_services
 from cluster_cli.render.workspace import Workspace, short_path
+from cluster_cli.runs.identity import confirm_secrets
 from cluster_cli.topology.by_node import databases
 from cluster_cli.topology.model import Topology
 
@@ -93,6 +94,7 @@ def refuse_unsafe_removal(workspace: Workspace, nodes: Sequence[str], options: O
             message, hint=f"to remove the cluster, run: cluster down {short_path(workspace)}", code=Exit.USAGE
         )
     if options.applying:
+        confirm_secrets(workspace)
         refuse_primaries(workspace, nodes, removing=True)
         refuse_backup_nodes(workspace, nodes)
 

@@ -33,6 +33,7 @@ from cluster_cli.operations.upgrade.releases import downgrade_obstacle, is_newer
 from cluster_cli.operations.upgrade.safety import refuse_needed_node
 from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.identity import confirm_secrets
 from cluster_cli.runs.run import record_command
 
 STEPS = "the other nodes take over; the new machine of {} gets its services, copies their data, and is verified"
@@ -65,6 +66,7 @@ def replace_node(options: Replacement) -> Replaced:
     workspace, timeline = Workspace.open(options.cluster), Timeline()
     workspace.host(node)
     refuse_invalid_settings(workspace, node, settings)
+    confirm_secrets(workspace)
     changed = prepare_settings_change(workspace, node, settings)
     if not options.dry:
         wait_for_running_copy(workspace, node, replacing=True)

@@ -17,6 +17,7 @@ from cluster_cli.operations.rolling.turns import change_nodes
 from cluster_cli.operations.upgrade import packages, progress
 from cluster_cli.operations.upgrade.plan import UpgradePlan, plan_lines
 from cluster_cli.render.workspace import Workspace, command_line
+from cluster_cli.runs.identity import confirm_secrets
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -56,6 +57,7 @@ def upgrade(request: Upgrade) -> Upgraded:
     """Report the plan, ask for confirmation, and upgrade the nodes."""
     workspace = Workspace.open(request.cluster)
     nodes = [workspace.host(name).name for name in request.nodes]
+    confirm_secrets(workspace)
     upgrader = (
         KubernetesUpgrade(workspace, request, request.kubernetes.removeprefix("v"))
         if request.kubernetes

@@ -15,6 +15,8 @@ from cluster_cli.operations.runners.credentials import Credentials
 from cluster_cli.operations.runners.receptor import WORK_TYPE
 from cluster_cli.operations.runners.sandbox import MEMORY, PYTHON
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.runs.identity import other_secrets_error
+from cluster_cli.security.secrets.identity import FOREIGN
 from cluster_cli.topology.base import DEFAULT_USER
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Ssh
@@ -46,6 +48,17 @@ def receptor_configuration(node_id: str, port: int) -> list[dict[str, object]]:
         {"work-verification": {"publickey": f"{SETTINGS}/work.pub"}},
         {"work-command": {"worktype": WORK_TYPE, **work}},
     ]
+
+
+def refuse_other_key(workspace: Workspace, name: str, key: bytes) -> None:
+    """Raise ClusterError (exit 2) if a runner answers, and was set up with another verification key than `key`."""
+    try:
+        installed = run_script(workspace, name, "key.sh")
+    except ClusterError:  # nothing can be installed on it either
+        return
+    if installed not in (b"", key):
+        accept = "cluster runners setup --new-keys"
+        raise other_secrets_error(workspace.paths.secrets, {name: [FOREIGN]}, accept)
 
 
 def set_up(workspace: Workspace, name: str, node_id: str, credentials: Credentials) -> None:

@@ -16,6 +16,7 @@ from cluster_cli.operations.runners import program, setup
 from cluster_cli.operations.runners.credentials import Credentials
 from cluster_cli.operations.runners.receptor import Connection, RefusedError
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.security.secrets.runner_secrets import SIGNING_KEY
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.runners import Runner
 
@@ -36,15 +37,23 @@ class Site:
 
     workspace: Workspace
     credentials: Credentials
+    new_keys: bool = False
 
     @classmethod
-    def of(cls, workspace: Workspace) -> "Site":
-        """Return a cluster's runners. Raises ClusterError (exit 2) if it has none."""
+    def of(cls, workspace: Workspace, *, new_keys: bool = False) -> "Site":
+        """Return a cluster's runners. With `new_keys`, runners that belong to other secrets may be set up again.
+
+        Raises ClusterError (exit 2) if it has none, or if the secrets lack the key of runners that are set up.
+        """
         paths = workspace.paths
         if not workspace.topology.runners:
             hint = "add the section `runners` to the topology"
             raise ClusterError("the cluster has no runners", where=str(paths.topology), hint=hint, code=Exit.USAGE)
-        return cls(workspace, Credentials.of(Secrets.open(paths.secrets, paths.name)))
+        secrets = Secrets.open(paths.secrets, paths.name)
+        if not new_keys and SIGNING_KEY not in secrets.entries():
+            for name in workspace.topology.runners:
+                setup.refuse_other_key(workspace, name, b"")
+        return cls(workspace, Credentials.of(secrets), new_keys)
 
     @property
     def runners(self) -> Mapping[str, Runner]:
@@ -84,7 +93,10 @@ class Site:
         return self._on_all(list(self.runners), self.probe)
 
     def set_up(self, names: Sequence[str]) -> dict[str, ClusterError]:
-        """Set these runners up. Return the errors by runner."""
+        """Set these runners up. Return the errors by runner. Raises ClusterError if one has other secrets."""
+        if not self.new_keys:
+            key = self.credentials.verification_key
+            self._on_all(names, lambda name: setup.refuse_other_key(self.workspace, name, key))
         tell(f"setting up the {'runner' if len(names) == 1 else 'runners'} {', '.join(names)}")
         return {name: error for name, error in self._on_all(names, self._set_up).items() if error}
 

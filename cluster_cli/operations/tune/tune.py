@@ -26,6 +26,7 @@ from cluster_cli.operations.tune.trial import Trial
 from cluster_cli.operations.tune.verdict import Verdict
 from cluster_cli.operations.upgrade.unapplied import applied_at
 from cluster_cli.render.workspace import Workspace, short_path
+from cluster_cli.runs.identity import confirm_secrets
 from cluster_cli.runs.run import record_command
 
 SCHEMA_VERSION = 1
@@ -73,6 +74,7 @@ def look(request: TuneRequest, seconds: int, measured: Measurements | None = Non
 
 def refuse_unready(workspace: Workspace, request: TuneRequest) -> None:
     """Raise ClusterError if a trial could not be judged, or would also apply the user's own edits."""
+    confirm_secrets(workspace)
     settings = workspace.topology.monitoring
     if settings and request.watch < (needed := (MIN_SAMPLES + 1) * settings.interval_seconds):
         why = f"metrics are collected every {settings.interval_seconds} s"

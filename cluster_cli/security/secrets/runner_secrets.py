@@ -4,7 +4,7 @@ from cluster_cli.base.keys import ecdsa_private_key
 from cluster_cli.contract.declarations import SecretDeclaration
 
 AUTHORITY, SIGNING_KEY = "runners_authority", "runners_signing_key"
-REPLACEMENT = "delete it from the secrets file, then run `cluster runners setup`"
+REPLACEMENT = "delete it from the secrets file, then run `cluster runners setup --new-keys`"
 
 
 def rsa_private_key() -> str:

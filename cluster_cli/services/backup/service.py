@@ -62,7 +62,7 @@ BACKUP = Service(
             RECOVERY_KEY,
             "decrypts the backups of the cluster's own files; it is on the recovery sheet, but not on any node",
             password,
-            needed_names=lambda topology: [RECOVERY_KEY] if own_files.all_copy_nodes(topology) else [],
+            needed_names=lambda _: [RECOVERY_KEY],  # it is also the key of the nodes' record of the secrets
             stages=(),
             why_not_rotatable="existing backups are encrypted with it, and it is on the recovery sheet",
         ),

@@ -77,6 +77,8 @@ def test_nodes_are_removed_only_if_no_node_was_unreachable(
     monkeypatch: pytest.MonkeyPatch, lost: tuple[str, ...]
 ) -> None:
     for name in (
+        "confirm_before_creating",
+        "record_secrets",
         "make_secrets",
         "start_nodes",
         "contact_all",

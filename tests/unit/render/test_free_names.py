@@ -34,13 +34,13 @@ def topology(**sections: Any) -> str:
 
 
 def hosts_of_plays(inventory: Path) -> list[set[str]]:
-    """Return the hosts that Ansible selects for each play of site.yml."""
+    """Return the hosts that Ansible selects for each play of site.yml that applies roles."""
     args = ["ansible-playbook", "-i", inventory, "--list-hosts", ROOT / "playbooks/site.yml"]
     settings = ansible_environment(Path()) | {"ANSIBLE_INVENTORY_ENABLED": "cluster.core.topology,yaml"}
     process = subprocess.run(args, capture_output=True, text=True, timeout=300, env=os.environ | settings)
     assert process.returncode == 0, process.stderr
     assert "same name" not in process.stderr
-    return [set(names.split()) for names in re.findall(r"hosts \(\d+\):\n((?: {6}.*\n)*)", process.stdout)]
+    return [set(names.split()) for names in re.findall(r"hosts \(\d+\):\n((?: {6}.*\n)*)", process.stdout)][1:-1]
 
 
 @pytest.mark.parametrize("source", ["inventory.json", "topology.yml"])

@@ -13,7 +13,8 @@ PLAYBOOKS = ROOT / "playbooks"
 
 def test_site_imports_the_stages_in_order() -> None:
     site = yaml.safe_load((PLAYBOOKS / "site.yml").read_text())
-    assert [entry["ansible.builtin.import_playbook"] for entry in site] == [stage.playbook for stage in STAGES]
+    expected = ["identity.yml", *(stage.playbook for stage in STAGES), "identity.yml"]
+    assert [entry["ansible.builtin.import_playbook"] for entry in site] == expected
 
 
 def test_every_play_is_recognised_and_applies_the_roles_of_its_stage() -> None:

@@ -153,10 +153,10 @@ def test_a_run_is_recorded_on_nodes_and_survives_their_errors(
     workspace: Workspace, nodes: list[tuple[str, str]], caller: FakeCaller
 ) -> None:
     def fail() -> None:
-        with run.record_run(workspace, "verify", ["verify"], arguments={}, skip_secrets=True):
+        with run.record_run(workspace, "verify", ["verify"], arguments={}):
             raise ClusterError("no", code=Exit.VERIFY_FAILED)
 
-    with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}, skip_secrets=True) as current:
+    with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}) as current:
         current.code = Exit.UNREACHABLE
     assert "node unreachable" in dict(nodes)["mon1"]
     assert "mon2: this run was not recorded: no route to host" in caller.text
@@ -167,7 +167,7 @@ def test_a_run_is_recorded_on_nodes_and_survives_their_errors(
 
 def test_an_interrupted_run_does_not_wait_for_nodes(workspace: Workspace, nodes: list[tuple[str, str]]) -> None:
     def interrupt() -> None:
-        with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}, skip_secrets=True):
+        with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}):
             raise KeyboardInterrupt
 
     with pytest.raises(KeyboardInterrupt):
@@ -182,6 +182,6 @@ def test_local_errors_are_reported_in_one_line(
         raise OSError("no ssh here")
 
     monkeypatch.setattr(ssh, "run", broken)
-    with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}, skip_secrets=True):
+    with run.record_run(workspace, "up", [run.CONTACT_STAGE], arguments={}):
         pass
     assert "monitoring: this run was not recorded: OSError: no ssh here" in caller.text
