@@ -140,6 +140,56 @@ def test_the_disk_of_a_lost_domain_is_not_overwritten(site: Site, host: Any) -> 
         site.up()
 
 
+@pytest.fixture
+def archive(host: Any) -> Iterator[Any]:
+    """Yield a second pool."""
+    pool = host.storagePoolCreateXML(
+        "<pool type='dir'><name>archive</name><target><path>/a</path></target></pool>"
+    )
+    yield pool
+    pool.destroy()
+
+
+def test_copies_in_another_pool_are_never_deleted(site: Site, host: Any, archive: Any) -> None:
+    site.up()
+    names = volumes(host)
+    for name in names:
+        archive.createXML(volume_xml(name, 1 << 20, "qcow2"))
+    site.provider.power_off("web1")
+    host.lookupByName("shop-web1").undefine()
+    for name in names[:2]:  # the user has moved them
+        host.storagePoolLookupByName(POOL).storageVolLookupByName(name).delete()
+    site.up()
+    site.provider.check_replacement("web2")
+    site.provider.remove(["web2"], print)
+    site.up()
+    site.provider.destroy(print)
+    assert (volumes(host), sorted(archive.listVolumes())) == ([], names)
+
+
+def test_a_change_of_the_pool_deletes_only_what_a_domain_uses(site: Site, host: Any, archive: Any) -> None:
+    site.up()
+    lost = volumes(host)[:2]
+    site.provider.power_off("web1")
+    host.lookupByName("shop-web1").undefine()
+    archive.createXML(volume_xml(IMAGE, 2 << 30, "qcow2"))
+    site.topology["libvirt"]["pool"] = "archive"
+    site.up()
+    site.provider.destroy(print)
+    assert (volumes(host), archive.listVolumes()) == (lost, [IMAGE])
+
+
+def test_a_disk_that_was_detached_stays(site: Site, host: Any) -> None:
+    site.up()
+    site.provider.power_off("web1")
+    disk = volumes(host)[1]
+    host.defineXML(host.lookupByName("shop-web1").XMLDesc().replace(disk, IMAGE))
+    with pytest.raises(ClusterError, match="no longer uses it, but its disk is still there"):
+        site.provider.check_replacement("web1")
+    site.provider.destroy(print)
+    assert sorted(host.storagePoolLookupByName(POOL).listVolumes()) == [IMAGE, disk]
+
+
 def test_a_wrong_image_stops_a_replacement_before_the_old_machine_is_deleted(site: Site) -> None:
     site.up()
     site.topology["node_defaults"]["machine"]["image"] = "debian.qcow"

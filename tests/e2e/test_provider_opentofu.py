@@ -41,6 +41,12 @@ output "nodes" {
   } }
 }
 """
+DATA_SOURCE = """
+data "terraform_remote_state" "other" {
+  backend = "local"
+  config  = { path = "${path.module}/none.tfstate" }
+}
+"""
 
 
 class Machines(Unbooted, ModuleMachines):
@@ -122,6 +128,39 @@ def test_the_state_is_private_backed_up_and_never_guessed(site: Site) -> None:
     assert "belongs to another cluster" in str(copy.command("down", "--yes").exception)
     (root / "terraform.tfstate").unlink()
     assert "state of the cluster's machines is missing" in str(site.command("plan").exception)
+
+
+def tofu(site: Site, *words: str) -> None:
+    site.provider.program.run(*words)
+
+
+def test_an_empty_backend_creates_and_forgets_nothing(site: Site, platform: Path) -> None:
+    """A data source makes the plan's prior state look filled."""
+    (site.folder / "machines/none.tfstate").write_text('{"version": 4}')
+    (site.folder / "machines/data.tf").write_text(DATA_SOURCE)
+    site.up()
+    before, root = machines(platform), site.folder / "opentofu-state"
+    (root / "terraform.tfstate").rename(site.folder / "saved")
+    (root / "backend.tf").write_text('terraform {\n  backend "local" { path = "empty.tfstate" }\n}\n')
+    for action in (site.up, site.provider.other_changes, partial(site.provider.destroy, print)):
+        with pytest.raises(ClusterError, match="state of the cluster's machines is missing"):
+            action()
+    assert (machines(platform), set(site.provider.states())) == (before, {"web1", "web2"})
+
+
+def test_a_machine_that_is_missing_is_created_only_by_a_replacement(site: Site, platform: Path) -> None:
+    site.up()
+    (site.folder / "machines/more.tf").write_text('resource "terraform_data" "name" { for_each = var.nodes }\n')
+    site.up()  # a further resource of existing nodes is no loss
+    tofu(site, "state", "rm", 'module.machines.terraform_data.machine["web2"]')
+    (platform / "shop-web2").unlink()
+    with pytest.raises(ClusterError, match="cluster node replace web2"):
+        site.up(may_delete=True)
+    assert set(machines(platform)) == {"shop-web1"}
+    site.provider.check_replacement("web2")
+    site.provider.remove(["web2"], print)
+    site.up()
+    assert set(machines(platform)) == {"shop-web1", "shop-web2"}
 
 
 def test_addresses_that_the_module_chooses_are_written_into_the_topology(site: Site) -> None:

@@ -89,6 +89,33 @@ def test_a_copy_of_a_machine_is_not_deleted(site: Site) -> None:
     assert list(all_machines(provider)) == ["shop-web1-copy"]
 
 
+def test_a_disk_that_somebody_added_outlives_the_machine(site: Site) -> None:
+    site.up()
+    provider, path = site.provider, "[LocalDS_0] shop-web1/shop-web1_data.vmdk"
+    machine, kinds = provider.machine("web1"), provider.vim.vm.device
+    [first] = [item for item in machine.config.hardware.device if isinstance(item, kinds.VirtualDisk)]
+    backing = kinds.VirtualDisk.FlatVer2BackingInfo(fileName=path, diskMode="persistent")
+    disk = kinds.VirtualDisk(
+        key=-1, backing=backing, controllerKey=first.controllerKey, unitNumber=5, capacityInKB=1024
+    )
+    change = kinds.VirtualDeviceSpec(operation="add", fileOperation="create", device=disk)
+    provider.session.wait(machine.ReconfigVM_Task(provider.vim.vm.ConfigSpec(deviceChange=[change])))
+    provider.detach_added_disks(machine)
+    kept = [item.key for item in machine.config.hardware.device if isinstance(item, kinds.VirtualDisk)]
+    assert kept == [first.key]
+    provider.destroy(print)
+    assert all_machines(provider) == {}
+
+
+def test_a_renamed_machine_is_not_created_again(site: Site) -> None:
+    site.up()
+    provider = site.provider
+    provider.session.wait(provider.machine("web1").Rename_Task("old"))
+    with pytest.raises(ClusterError, match="web1 was renamed or moved"):
+        site.up()
+    assert list(all_machines(provider)) == ["shop-web2"]
+
+
 def test_a_failure_half_way_leaves_nothing_unknown(site: Site) -> None:
     provider = site.provider
     spec = provider.vim.vm.ConfigSpec(name="empty", files=provider.vim.vm.FileInfo(vmPathName="[LocalDS_0]"))
@@ -128,7 +155,9 @@ def test_a_clone_has_its_settings(site: Site, network: str) -> None:
     assert b"PRIVATE" not in base64.b64decode(extra_setting(machine, "guestinfo.userdata"))
     # The simulator ignores the processors and the memory in a request to clone.
     template, _, _, port_group = provider.resources(TEMPLATE)
-    spec = config_spec(provider.vim, order_for(provider.topology, "web1", "owner", ""), template, port_group)
+    spec = config_spec(
+        provider.vim, order_for(provider.topology, "web1", provider.owner, ""), template, port_group
+    )
     assert (spec.numCPUs, spec.memoryMB) == (3, 1024)
 
 

@@ -47,6 +47,7 @@ def domain_xml(
     <c:machine xmlns:c='{NAMESPACE}'>
       <c:mark>{escape(order.mark.to_json())}</c:mark>
       <c:host-key>{host_key}</c:host-key>
+      <c:pool>{escape(settings.pool)}</c:pool>
     </c:machine>
   </metadata>
   <memory unit='MiB'>{order.memory}</memory>
@@ -72,6 +73,13 @@ def read_domain(xml: str) -> tuple[Mark | None, str]:
     """Return a domain's mark, and its public host key. The key is empty until the domain has its disks."""
     root, path = fromstring(xml), f"metadata/{{{NAMESPACE}}}machine/{{{NAMESPACE}}}"
     return Mark.from_json(root.findtext(f"{path}mark", "")), root.findtext(f"{path}host-key", "")
+
+
+def read_storage(xml: str) -> tuple[set[str], str]:
+    """Return the files that a domain's disks use, and the pool in which `cluster` created its volumes, or ""."""
+    root = fromstring(xml)
+    files = {source.get("file", "") for source in root.findall("devices/disk//source")}
+    return files - {""}, root.findtext(f"metadata/{{{NAMESPACE}}}machine/{{{NAMESPACE}}}pool", "")
 
 
 def volume_xml(name: str, size: int, form: str) -> str:

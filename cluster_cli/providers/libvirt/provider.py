@@ -11,7 +11,14 @@ from uuid import UUID, uuid5
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.providers.interface import RUNNING, Check
-from cluster_cli.providers.libvirt.definitions import PC, domain_xml, guest_kind, read_domain, volume_xml
+from cluster_cli.providers.libvirt.definitions import (
+    PC,
+    domain_xml,
+    guest_kind,
+    read_domain,
+    read_storage,
+    volume_xml,
+)
 from cluster_cli.providers.libvirt.seed import make_seed
 from cluster_cli.providers.virtual.extras import library, library_check
 from cluster_cli.providers.virtual.hypervisor import Hypervisor
@@ -94,16 +101,27 @@ class LibvirtMachines(Hypervisor):
             name, image = machine_name(self.topology, node), self.topology.nodes[node].machine.image or ""
             if node not in found and name in names:
                 raise self.name_is_taken(name, self.settings.uri)
-            if node not in found and (disk := self.volume_names(node)[0]) in volumes:
-                raise ClusterError(
-                    f"the machine {name} is gone, but its disk is still there and may have data",
-                    where=self.settings.uri,
-                    hint=f"save the disk or delete it: virsh vol-delete --pool {self.settings.pool} {disk}",
-                )
+            self.refuse_detached_volumes(node, volumes, has_domain=node in found)
             if image not in volumes:
                 hint = f"copy a cloud image into the pool's directory; {did_you_mean(image, volumes)}"
                 message = f'the pool {self.settings.pool} has no volume "{image}"'
                 raise ClusterError(message, where=f"nodes.{node}.machine.image", hint=hint.rstrip("; "))
+
+    def refuse_detached_volumes(self, node: str, volumes: Sequence[str], *, has_domain: bool) -> None:
+        """Raise ClusterError if volumes that are not attached to a node have the names that its new ones need."""
+        with self.trying(f"list the disks of {node}"):
+            own = {volume.path() for volume in self.own_volumes(node)} if has_domain else set()
+            names = [name for name in self.volume_names(node) if name in volumes]
+            others = [name for name in names if self.pool().storageVolLookupByName(name).path() not in own]
+        if others:
+            state = "no longer uses it" if has_domain else "is gone"
+            commands = "; ".join(f"virsh vol-delete --pool {self.settings.pool} {name}" for name in others)
+            raise ClusterError(
+                f"the machine {machine_name(self.topology, node)} {state}, but its disk is still there",
+                where=self.settings.uri,
+                why="the disk may have data",
+                hint=f"move it to another pool, or delete it: {commands}",
+            )
 
     def build(self, order: Order) -> None:
         with self.trying(f"create the machine {order.name}"):
@@ -111,8 +129,9 @@ class LibvirtMachines(Hypervisor):
             if not kind[0]:
                 hint = "install QEMU on the host, and restart libvirt"
                 raise ClusterError("libvirt cannot run virtual machines", where=self.settings.uri, hint=hint)
+            if order.node in self.find():
+                self.delete_volumes(order.node)  # of an earlier attempt
             self.connection.defineXML(domain_xml(order, uuid, kind, self.settings)).setAutostart(0)
-            self.delete_volumes(order.node)  # of an earlier attempt
             seed, host_key = make_seed(order)
             disks = [self.copy_image(order).path(), self.store_seed(order, seed).path()]
             self.connection.defineXML(domain_xml(order, uuid, kind, self.settings, disks, host_key)).setAutostart(
@@ -143,11 +162,26 @@ class LibvirtMachines(Hypervisor):
         stream.finish()
 
     def delete_volumes(self, node: str) -> None:
-        """Delete a node's volumes, in whichever pool they were created. Disks that others attached stay."""
-        names = self.volume_names(node)
-        for pool in self.connection.listAllStoragePools(self.libvirt.VIR_CONNECT_LIST_STORAGE_POOLS_ACTIVE):
-            for name in set(names).intersection(pool.listVolumes()):
-                pool.storageVolLookupByName(name).delete()
+        """Delete the volumes that `cluster` created for a node's domain."""
+        for volume in self.own_volumes(node):
+            volume.delete()
+
+    def own_volumes(self, node: str) -> list[Any]:
+        """Return the volumes that `cluster` created for a domain, unless they have been detached.
+
+        A name is unique only within its pool, so a volume of the same name in another pool is somebody's copy.
+        """
+        xml = self.domain(node).XMLDesc(self.libvirt.VIR_DOMAIN_XML_INACTIVE)
+        (files, first_pool), is_finished = read_storage(xml), bool(read_domain(xml)[1])
+        pools = self.connection.listAllStoragePools(self.libvirt.VIR_CONNECT_LIST_STORAGE_POOLS_ACTIVE)
+        if not is_finished:  # its volumes are not attached yet
+            pools = [pool for pool in pools if pool.name() == (first_pool or self.settings.pool)]
+        named = [
+            pool.storageVolLookupByName(name)
+            for pool in pools
+            for name in set(self.volume_names(node)).intersection(pool.listVolumes())
+        ]
+        return [volume for volume in named if not is_finished or volume.path() in files]
 
     def start(self, node: str) -> None:
         with self.trying(f"start {node}"):

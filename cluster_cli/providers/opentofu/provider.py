@@ -12,7 +12,14 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.providers.interface import RUNNING, Check, NodesWithDataError, Notify
-from cluster_cli.providers.opentofu.changes import ResourceChange, read_changes, refuse_destruction
+from cluster_cli.providers.opentofu.changes import (
+    CREATE,
+    UNCHANGED,
+    ResourceChange,
+    read_changes,
+    refuse_destruction,
+    refuse_recreation,
+)
 from cluster_cli.providers.opentofu.program import Program, find_program
 from cluster_cli.providers.opentofu.root_module import (
     STATE,
@@ -93,7 +100,7 @@ class ModuleMachines(VirtualMachines):
 
     @contextmanager
     def plan(self, entries: Entries, *options: str) -> Iterator[tuple[list[ResourceChange], Apply]]:
-        """Save a plan for these machines. Yield its changes, and a function that applies exactly that plan."""
+        """Save a plan for these machines. Yield all its resources, and a function that applies exactly it."""
         write_root_module(self.root, self.module, self.settings)
         secrets = {variable: self.secret(name) for variable, name in self.settings.secret_variables.items()}
         with tempfile.TemporaryDirectory(dir=self.workspace.paths.sockets.parent) as folder:
@@ -106,11 +113,12 @@ class ModuleMachines(VirtualMachines):
 
             self.program.run("init")
             self.program.run("plan", f"-var-file={variables}", f"-out={plan}", *options)
-            document = self.program.run("show", "-json", plan)
-            is_empty = not json.loads(document).get("prior_state", {}).get("values", {}).get("root_module")
-            if is_empty and not options and any(entry.is_finished for entry in entries.values()):
+            changes = read_changes(self.program.run("show", "-json", plan))
+            is_empty = all(change.actions == CREATE for change in changes)
+            if is_empty and any(entry.is_finished for entry in entries.values()):
                 raise self.lost_state_error()
-            yield read_changes(document), apply
+            refuse_recreation(changes, entries, str(self.root))
+            yield changes, apply
 
     def variables(self, entries: Entries) -> dict[str, Any]:
         """Return the module's variables, except for the secrets."""
@@ -125,7 +133,7 @@ class ModuleMachines(VirtualMachines):
         with self.plan(entries) as (changes, _):
             changes = [change for change in changes if change.node(entries) in ("", *finished)]
         refuse_destruction([change for change in changes if finished or not change.is_tainted], str(self.root))
-        return [str(change) for change in changes]
+        return [str(change) for change in changes if change.actions != UNCHANGED]
 
     def provide(self, orders: Sequence[Order], notify: Notify, *, may_delete: bool) -> None:
         entries = read_record(self.root)
@@ -138,9 +146,18 @@ class ModuleMachines(VirtualMachines):
         with self.plan(without(entries, given_up)) as (changes, apply):
             self.check_creation(changes, entries, may_delete=may_delete)
             write_record(self.root, entries)
-            if changes or orders or given_up:
+            if orders or given_up or any(change.actions != UNCHANGED for change in changes):
                 apply(notify)
                 self.record_outputs(without(entries, given_up))
+            self.record_resources(changes)
+
+    def record_resources(self, applied: Sequence[ResourceChange]) -> None:
+        """Record which resources each node has, after a plan was applied."""
+        entries = read_record(self.root)
+        by_node: dict[str, list[str]] = {node: [] for node in ("", *entries)}
+        for change in applied:
+            by_node[change.node(entries)].append(change.address)
+        write_record(self.root, {node: replace(entries[node], resources=tuple(by_node[node])) for node in entries})
 
     def check_creation(self, changes: Sequence[ResourceChange], entries: Entries, *, may_delete: bool) -> None:
         """Raise ClusterError if a plan destroys anything, except, with consent, what a failed run has left."""
@@ -149,8 +166,7 @@ class ModuleMachines(VirtualMachines):
         leftovers = [
             change
             for change in changes
-            if "delete" in change.actions
-            and (change.node(entries) in unfinished or (is_first_run and change.is_tainted))
+            if change.destroys and (change.node(entries) in unfinished or (is_first_run and change.is_tainted))
         ]
         refuse_destruction([change for change in changes if change not in leftovers], str(self.root))
         if leftovers and not may_delete:
@@ -178,7 +194,9 @@ class ModuleMachines(VirtualMachines):
                     where=str(self.module),
                     hint="use the node's `address` in the module, or set `opentofu.chooses_addresses: true`",
                 )
-            finished[node] = Entry(replace(entries[node].mark, address=address), entries[node].inputs, True, keys)
+            finished[node] = replace(
+                entries[node], mark=replace(entries[node].mark, address=address), is_finished=True, host_keys=keys
+            )
         write_record(self.root, finished)
 
     @contextmanager

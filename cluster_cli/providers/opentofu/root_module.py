@@ -23,12 +23,16 @@ MAC_PREFIX = "00:50:56"  # vSphere accepts only this prefix from its users, and 
 
 @dataclass(frozen=True)
 class Entry:
-    """A node's machine. `inputs` is its value in the module's variable `nodes`."""
+    """A node's machine. `inputs` is its value in the module's variable `nodes`.
+
+    `resources` has the addresses of its resources after the last run, or none if they were not recorded.
+    """
 
     mark: Mark
     inputs: dict[str, Any]
     is_finished: bool = False
     host_keys: tuple[str, ...] = ()
+    resources: tuple[str, ...] = ()
 
 
 def node_inputs(order: Order, site: str | None, *, with_address: bool) -> dict[str, Any]:
@@ -60,7 +64,13 @@ def read_record(root: Path) -> dict[str, Entry]:
     """Return the recorded machines, by node. Raises ClusterError if the record is damaged."""
     try:
         return {
-            node: Entry(Mark(**row["mark"]), row["inputs"], row["is_finished"], tuple(row["host_keys"]))
+            node: Entry(
+                Mark(**row["mark"]),
+                row["inputs"],
+                row["is_finished"],
+                tuple(row["host_keys"]),
+                tuple(row.get("resources", ())),
+            )
             for node, row in json.loads((root / RECORD).read_text(encoding="utf-8")).items()
         }
     except FileNotFoundError:

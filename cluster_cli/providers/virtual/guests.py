@@ -57,11 +57,14 @@ class Guests:
             ssh.close_all([host])
 
     def is_taken(self, node: str, address: str) -> bool:
-        """Return whether an SSH server answers at a new node's address. Behind a jump host, it is not asked."""
+        """Return whether an SSH server answers at a new node's address.
+
+        Behind a jump host, only a machine whose host key is stored is asked.
+        """
         topology = self.workspace.topology
         settings = ssh_settings(topology, topology.nodes[node])
         if settings.jump or settings.host:
-            return False
+            return self.is_known(node, address) and self.run(node, address, ["true"]).rc == 0
         try:
             with socket.create_connection((address, SSH_PORT), timeout=2) as connection:
                 return connection.recv(4) == b"SSH-"

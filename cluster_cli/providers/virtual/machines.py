@@ -101,6 +101,10 @@ class VirtualMachines(Provider):
         orders = [order_for(self.topology, node, self.owner, authorized_key) for node in new]
         if not self.chooses_addresses:
             self.refuse_taken_addresses([order.mark for order in orders if order.node not in before])
+        elif not before:  # an address in the topology was written there for an earlier machine
+            self.refuse_taken_addresses(
+                [order.mark for order in orders if self.topology.nodes[order.node].address]
+            )
         for order in orders:
             self.guests.store_keys(order.node, order.mark.address, ())
         self.provide(orders, notify, may_delete=may_delete)
@@ -123,7 +127,8 @@ class VirtualMachines(Provider):
                 "the address of a new node is in use; no machine was created",
                 where=", ".join(taken),
                 why="an SSH server answers there, and it is not known as a machine of this cluster",
-                hint="give the node a free `address` in the topology",
+                hint="if it is the node's machine, correct the provider's settings, or restore its state. "
+                "Otherwise give the node a free `address` in the topology",
             )
 
     def wait_for_boot(self, machines: Mapping[str, Found], started: Sequence[str], notify: Notify) -> None:

@@ -3,6 +3,7 @@
 import base64
 import json
 from typing import Any
+from uuid import UUID, uuid5
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.providers.virtual import cloud_init
@@ -10,6 +11,7 @@ from cluster_cli.providers.virtual.order import Order
 
 MAC_PREFIX = "00:50:56"
 MARK_KEY, HOST_KEY = "cluster.mark", "guestinfo.cluster.hostkey"
+DISKS_KEY = "cluster.disks"  # the device keys of the disks that a machine got from its template
 # Every user of a machine can read its guestinfo, so no private key goes there. The machine reports its public key.
 REPORT_HOST_KEY = (
     f'vmware-rpctool "info-set {HOST_KEY} $(cut -d" " -f1,2 /etc/ssh/ssh_host_ed25519_key.pub)" || true'
@@ -30,6 +32,26 @@ def extra_settings(order: Order) -> dict[str, str]:
     return settings
 
 
+def instance_uuid(owner: str, node: str) -> str:
+    """Return the UUID of a node's machine in vCenter. A renamed machine keeps it, and a copy gets another."""
+    return str(uuid5(UUID(owner), node))
+
+
+def added_disks(vim: Any, machine: Any, own_keys: str) -> list[Any]:
+    """Return the disks that others have attached to a machine.
+
+    Args:
+        own_keys: The machine's setting DISKS_KEY. Without it, only the first disk is from the template.
+    """
+    disks = [device for device in machine.config.hardware.device if isinstance(device, vim.vm.device.VirtualDisk)]
+    keys = own_keys.split() or [str(disk.key) for disk in disks[:1]]
+    return [
+        disk
+        for disk in disks
+        if str(disk.key) not in keys or not disk.backing.fileName.rpartition("/")[2].startswith(machine.name)
+    ]
+
+
 def config_spec(vim: Any, order: Order, template: Any, network: Any) -> Any:
     """Return all that makes the clone differ from its template."""
     devices = template.config.hardware.device
@@ -42,12 +64,14 @@ def config_spec(vim: Any, order: Order, template: Any, network: Any) -> Any:
     if disks[0].capacityInKB < order.disk << 10:
         disks[0].capacityInKB, disks[0].capacityInBytes = order.disk << 10, order.disk << 20
         edited.append(disks[0])
+    settings = extra_settings(order) | {DISKS_KEY: " ".join(str(disk.key) for disk in disks)}
     return vim.vm.ConfigSpec(
+        instanceUuid=instance_uuid(order.mark.owner, order.node),
         numCPUs=order.cpus,
         numCoresPerSocket=1,  # the template's number might not divide `cpus`
         memoryMB=order.memory,
         annotation=f"Node {order.node}, created by `cluster`. Do not rename it.",
-        extraConfig=[vim.option.OptionValue(key=key, value=value) for key, value in extra_settings(order).items()],
+        extraConfig=[vim.option.OptionValue(key=key, value=value) for key, value in settings.items()],
         deviceChange=[vim.vm.device.VirtualDeviceSpec(operation="edit", device=device) for device in edited],
     )
 

@@ -10,7 +10,14 @@ from cluster_cli.providers.virtual.guests import HostKeys
 from cluster_cli.providers.virtual.hypervisor import Hypervisor
 from cluster_cli.providers.virtual.machines import Found
 from cluster_cli.providers.virtual.order import Mark, Order, machine_name
-from cluster_cli.providers.vsphere.clone import HOST_KEY, MARK_KEY, config_spec
+from cluster_cli.providers.vsphere.clone import (
+    DISKS_KEY,
+    HOST_KEY,
+    MARK_KEY,
+    added_disks,
+    config_spec,
+    instance_uuid,
+)
 from cluster_cli.providers.vsphere.rules import redundant_groups, rule_changes
 from cluster_cli.providers.vsphere.session import Session
 from cluster_cli.render.workspace import Workspace
@@ -80,9 +87,22 @@ class VsphereMachines(Hypervisor):
         for node in nodes:
             if (name := machine_name(self.topology, node)) in self.foreign:
                 raise self.name_is_taken(name, self.settings.server)
+            if node not in found and self.owner:
+                self.refuse_moved_machine(node)
         with self.session.trying("find the template and the place for new machines"):
             for image in {self.topology.nodes[node].machine.image or "" for node in nodes}:
                 self.resources(image)
+
+    def refuse_moved_machine(self, node: str) -> None:
+        """Raise ClusterError if a node's machine exists under another name, or in another datacenter."""
+        with self.session.trying(f"search for the machine of {node}"):
+            uuid = instance_uuid(self.owner, node)
+            if machine := self.session.content.searchIndex.FindByUuid(None, uuid, True, True):
+                raise ClusterError(
+                    f"the machine of {node} was renamed or moved; no machine was created",
+                    where=f"{self.settings.server}, {machine.name}",
+                    hint=f"name it {machine_name(self.topology, node)} again, in {self.settings.datacenter}",
+                )
 
     def resources(self, image: str) -> tuple[Any, Any, Any, Any]:
         """Return the template, the folder, the datastore and the network for a new machine."""
@@ -166,8 +186,22 @@ class VsphereMachines(Hypervisor):
 
     def erase(self, node: str) -> None:
         with self.session.trying(f"delete the machine of {node}"):
+            self.detach_added_disks(self.machine(node))
             self.session.wait(self.machine(node).Destroy_Task())
         del self.machines[node]
+
+    def detach_added_disks(self, machine: Any) -> None:
+        """Detach the disks that others have attached, because vSphere deletes all disks with their machine."""
+        if not (disks := added_disks(self.vim, machine, extra_setting(machine, DISKS_KEY))):
+            return
+        if machine.snapshot:
+            raise ClusterError(
+                f"{machine.name} was not deleted, because its snapshots hold disks that somebody added",
+                where=", ".join(disk.backing.fileName for disk in disks),
+                hint="delete its snapshots, then repeat the command",
+            )
+        changes = [self.vim.vm.device.VirtualDeviceSpec(operation="remove", device=disk) for disk in disks]
+        self.session.wait(machine.ReconfigVM_Task(self.vim.vm.ConfigSpec(deviceChange=changes)))
 
 
 def extra_setting(machine: Any, key: str) -> str:
