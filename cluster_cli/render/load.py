@@ -10,6 +10,7 @@ from cluster_cli.base.topology_file import FILE_NAME, read_text
 from cluster_cli.render.designs import merged_file, read_merged
 from cluster_cli.render.playbooks import check_playbook_files
 from cluster_cli.render.rules import complete_topology, rule_violations
+from cluster_cli.render.runners import check_job_files
 from cluster_cli.topology.characters import invalid_characters
 from cluster_cli.topology.files import file_problems
 from cluster_cli.topology.model import Topology
@@ -65,6 +66,7 @@ def load(path: Path) -> Topology:
     def check_files(topology: Topology) -> Iterator[Problem]:
         yield from file_problems(topology, path)
         yield from check_playbook_files(topology, path)
+        yield from check_job_files(topology, path)
 
     return parse_and_validate(read_text(path), path, check_files)
 

@@ -1,9 +1,15 @@
 """Validate the topology's section `runners`."""
 
+import os
 from collections.abc import Iterator
+from pathlib import Path
 
 from cluster_cli.contract.connection import ssh_settings
+from cluster_cli.topology.files import resolve_path
+from cluster_cli.topology.local_files import local_files
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.path_types import SOFTWARE
+from cluster_cli.topology.playbook_files import is_large, used_files
 from cluster_cli.topology.problems import Problem
 
 
@@ -24,3 +30,18 @@ def check_runners(topology: Topology) -> Iterator[Problem]:
             message = f"{runner.address} is also the address of {owners[runner.address]}"
             yield Problem(("runners", name, "address"), message, "give each of the runners a machine of its own")
         owners[runner.address] = f"the runner {name}"
+
+
+def check_job_files(topology: Topology, path: Path) -> Iterator[Problem]:
+    """Report local files that a runner's job cannot carry. `path` is the topology file."""
+    if not topology.runners:
+        return
+    for file in local_files(topology):
+        if file.kind == SOFTWARE and file.field != ("system", "bundle"):  # a bundle has its own rule
+            hint = "use a URL that the runners can reach, or remove `runners`"
+            yield Problem(file.field, f"a runner's job cannot carry the software in {file.name}", hint)
+    for name, playbook in topology.playbooks.items():
+        for large in filter(is_large, used_files(resolve_path(path, playbook.file), path)):
+            message = f"a runner's job cannot carry {os.path.relpath(large, path.parent)}, which exceeds 1 MB"
+            hint = "let the playbook download it, and move it away from the playbook"
+            yield Problem(("playbooks", name, "file"), message, hint)

@@ -6,6 +6,7 @@ from pydantic import Field
 
 from cluster_cli.topology.base import Model
 from cluster_cli.topology.fields import AnyAddress, ConfigLines, FilePath, Name, NamePattern, Port, Rate, UrlPath
+from cluster_cli.topology.path_types import TlsKey
 
 
 class ServerCertificate(Model):
@@ -22,7 +23,7 @@ class ServerCertificate(Model):
         description="File with your own certificate and its chain (PEM). It is used instead of a certificate from "
         "the cluster's CA.",
     )
-    key: FilePath | None = Field(
+    key: TlsKey | None = Field(
         default=None,
         description="File with the private key (PEM) for `certificate`. The file can be unencrypted, or encrypted "
         "with ansible-vault.",

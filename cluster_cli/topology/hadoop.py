@@ -8,13 +8,13 @@ from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import (
     MINUTE,
     DurationRange,
-    FilePath,
     Name,
     NodeName,
     Size,
     TextFormat,
     duration_text,
 )
+from cluster_cli.topology.path_types import SoftwareFile
 
 DEFAULT_VERSION = "3.5.0"
 DATA = "/var/lib/cluster-hadoop"
@@ -84,7 +84,7 @@ class Hadoop(Model):
     )
     server_memory: Size = Field(default="1g", description="Java heap of each other server.")
     version: Release = Field(default=DEFAULT_VERSION, description="Exact version.")
-    source: FilePath | None = Field(
+    source: SoftwareFile | None = Field(
         default=None,
         description="URL or path of Apache's binary archive. Required, except in a lab, which then fetches the "
         "servers with Maven.",

@@ -13,7 +13,6 @@ from cluster_cli.topology.fields import (
     PORT,
     ConfigLines,
     FilePath,
-    Folder,
     HostName,
     Milliseconds,
     Name,
@@ -23,6 +22,7 @@ from cluster_cli.topology.fields import (
     TextFormat,
     Url,
 )
+from cluster_cli.topology.path_types import FileOrFolder, SoftwareFile, SoftwareFileOrFolder, SoftwareFolder
 
 
 def text(regex: str, noun: str, example: str) -> tuple[TextFormat, object]:
@@ -83,12 +83,12 @@ class Ingress(Model):
 class Sources(Model):
     """Where the programs and images come from. The control machine fetches the programs, and sends them."""
 
-    programs: FilePath | None = Field(
+    programs: SoftwareFileOrFolder | None = Field(
         default=None,
         description="URL or directory with `vVERSION/bin/linux/ARCH/kubeadm`, `kubelet` and `kubectl`, as the "
         "makers publish them. Required, except in a lab, which then builds programs and images for itself.",
     )
-    helm: FilePath | None = Field(
+    helm: SoftwareFile | None = Field(
         default=None, description="URL or path of the program helm, or of its `.tar.gz`. Needed for `charts`."
     )
     checksums: tuple[Checksum, ...] = Field(
@@ -98,7 +98,7 @@ class Sources(Model):
         default=None, description="Registry and path of the images of Kubernetes. Default: kubeadm's."
     )
     mirrors: dict[Registry, Url] = Field(default={}, description="URL of a mirror, by the registry's host.")
-    archives: Folder | None = Field(
+    archives: SoftwareFolder | None = Field(
         default=None,
         description="Directory with images as `*.tar`, which all nodes import. Those in the subdirectories "
         "`vVERSION`, `control-plane` and `ingress` go only to the nodes that need them.",
@@ -112,7 +112,7 @@ class Sources(Model):
 class Chart(Model):
     """A release of a Helm chart."""
 
-    chart: FilePath = Field(
+    chart: FileOrFolder = Field(
         description="Path of a directory or archive, an `oci://` address, or the name of a chart in `repository`."
     )
     repository: Url | None = Field(default=None, description="URL of the chart's repository.")
@@ -155,7 +155,7 @@ class Kubernetes(Model):
         description="Your own YAML documents of the kinds ClusterConfiguration (v1beta4), KubeletConfiguration "
         "and KubeProxyConfiguration. Maps are merged into the cluster's, and lists are appended.",
     )
-    manifests: tuple[FilePath, ...] = Field(
+    manifests: tuple[FileOrFolder, ...] = Field(
         default=(),
         description="Files and directories with objects, applied in this order when the cluster is ready.",
     )

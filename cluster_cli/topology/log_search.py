@@ -5,7 +5,8 @@ from typing import Annotated
 from pydantic import Field, PlainSerializer, StrictBool, StrictFloat, StrictInt
 
 from cluster_cli.topology.base import Model, NodeList
-from cluster_cli.topology.fields import DurationRange, FilePath, Name, Size, TextFormat, duration_text
+from cluster_cli.topology.fields import DurationRange, Name, Size, TextFormat, duration_text
+from cluster_cli.topology.path_types import SoftwareFile
 from cluster_cli.topology.spark import Checksum, Text
 
 DEFAULT_VERSION = "3.5.0"
@@ -43,7 +44,7 @@ class LogSearch(Model):
     )
     memory: Size = Field(default="1g", description="Java heap. Use at most half of a node's memory.")
     version: Version = Field(default=DEFAULT_VERSION, description="Exact version.")
-    source: FilePath | None = Field(
+    source: SoftwareFile | None = Field(
         default=None,
         description="URL or path of the makers' archive for Linux. Required, except in a lab, which then fetches "
         "conda-forge's build.",

@@ -6,6 +6,7 @@ from pydantic import Field
 
 from cluster_cli.topology.base import Model
 from cluster_cli.topology.fields import FilePath, Folder, HostName, Port, SecretName, Size, TextFormat
+from cluster_cli.topology.path_types import SoftwareFile
 
 ObjectName = Annotated[str, TextFormat(r"[^\x00-\x1f\x7f]+", "a name", "one line of text, not empty", 400)]
 VariableName = Annotated[
@@ -66,7 +67,7 @@ class Opentofu(Model):
     """A module for OpenTofu or Terraform that creates the machines."""
 
     module: Folder = Field(description="Directory of the module.")
-    program: FilePath = Field(default="tofu", description="Program to run, such as `terraform`.")
+    program: SoftwareFile = Field(default="tofu", description="Program to run, such as `terraform`.")
     variables: Variables = Field(default={}, description="Values for further variables of the module.")
     secret_variables: dict[VariableName, SecretName] = Field(
         default={}, description="Variables of the module that get the value of a secret, with that secret's name."

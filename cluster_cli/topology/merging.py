@@ -4,17 +4,15 @@ import os
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, get_args
+from typing import Any
 
 from cluster_cli.topology.base import Model
-from cluster_cli.topology.fields import FilePath, Folder
 from cluster_cli.topology.files import exists, resolve_path
+from cluster_cli.topology.local_files import PATH_FORMATS
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.references import without_none
 from cluster_cli.topology.size import child_types
 from cluster_cli.topology.syntax import Parts, Tree
-
-PATH_FORMATS = (get_args(FilePath)[1], get_args(Folder)[1])
 
 
 def merge(own: Tree, design: Tree, annotation: Any) -> Tree:

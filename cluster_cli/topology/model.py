@@ -50,6 +50,7 @@ from cluster_cli.topology.mounts import Mount, MountPoint
 from cluster_cli.topology.networks import Addresses, Networks, NodeInterface, Route
 from cluster_cli.topology.own_files import OwnFiles
 from cluster_cli.topology.pacemaker import Pacemaker
+from cluster_cli.topology.path_types import LoginKey, SoftwareFile
 from cluster_cli.topology.playbooks import Playbook
 from cluster_cli.topology.repositories import Repository
 from cluster_cli.topology.runners import Runner
@@ -95,7 +96,7 @@ class Ssh(Model):
         "example a floating (NAT) address. The format is `host` or `host:port`.",
     )
     port: Port | None = Field(default=None, description="Port of the SSH server. Default: 22.")
-    key: FilePath | None = Field(
+    key: LoginKey | None = Field(
         default=None,
         description="Private key file. Default: your SSH agent and your default SSH keys. Nodes that "
         "`cluster` creates get the cluster's own key instead.",
@@ -105,7 +106,7 @@ class Ssh(Model):
         description="Jump host, in the format `host`, `user@host` or `user@host:port`. Join up to five jump "
         "hosts with commas, in the order in which they are passed: `ops@outer,ops@inner`.",
     )
-    jump_key: FilePath | None = Field(
+    jump_key: LoginKey | None = Field(
         default=None,
         description="Private key file for the jump hosts. Default: the keys that `ssh` uses for these hosts.",
     )
@@ -241,7 +242,7 @@ class System(Model):
     repositories: dict[Name, Repository] = Field(
         default={}, description="Additional package repositories, by name."
     )
-    bundle: FilePath | None = Field(
+    bundle: SoftwareFile | None = Field(
         default=None,
         description="File that `cluster bundle` writes, relative to the topology file. If it is set, all "
         "software comes from this file, and no package source is contacted.",

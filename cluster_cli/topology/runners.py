@@ -3,7 +3,8 @@
 from pydantic import Field
 
 from cluster_cli.topology.base import Model
-from cluster_cli.topology.fields import FilePath, HostKey, HostName, Port, UserName
+from cluster_cli.topology.fields import HostKey, HostName, Port, UserName
+from cluster_cli.topology.path_types import LoginKey
 
 RECEPTOR_PORT = 27199
 
@@ -13,7 +14,7 @@ class RunnerSsh(Model):
 
     user: UserName | None = Field(default=None, description="User to log in as. Default: `ssh.user`.")
     port: Port = Field(default=22, description="Port of the SSH server.")
-    key: FilePath | None = Field(default=None, description="Private key file. Default: `ssh.key`.")
+    key: LoginKey | None = Field(default=None, description="Private key file. Default: `ssh.key`.")
     host_key: HostKey | None = Field(
         default=None,
         description="Expected SSH host key, in the format of known_hosts (`ssh-ed25519 AAAA...`). Default: the "

@@ -9,13 +9,13 @@ from cluster_cli.topology.fields import (
     DAY,
     MINUTE,
     DurationRange,
-    FilePath,
     Name,
     NodeName,
     Size,
     TextFormat,
     duration_text,
 )
+from cluster_cli.topology.path_types import SoftwareFile
 
 DEFAULT_VERSION = "4.3.0"
 ARCHIVE_SUFFIXES = (".tgz", ".tar.gz")
@@ -70,7 +70,7 @@ class Spark(Model):
     )
     history: History = Field(default_factory=History, description="The history servers.")
     version: Version = Field(default=DEFAULT_VERSION, description="Exact version.")
-    source: FilePath | None = Field(
+    source: SoftwareFile | None = Field(
         default=None,
         description="URL or path of Apache's binary archive or of the archive of `pyspark`, or of a directory "
         "with `spark-VERSION-bin-hadoop3.tgz`. Required, except in a lab, which then fetches `pyspark` with pip.",

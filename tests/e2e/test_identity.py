@@ -23,7 +23,7 @@ NAME, SUBNET = "e2e-identity", "10.89.165.0/24"
 SECTIONS = {"hardening": {"enabled": False}}
 # The name, size and time of the last change of each file that a run could write.
 FILES = "find /etc /home /usr/local /var/lib/cluster -type f ! -path '*/.ansible/*' -printf '%p %s %C@\\n' | sort"
-CHANGING = ("up", "plan", "secrets rotate ssh_host_authority", "access revoke somebody", "upgrade --yes")
+CHANGING = ("up", "plan", "secrets rotate ssh_host_authority", "access revoke n1", "upgrade --yes")
 
 
 @dataclass(frozen=True)

@@ -24,11 +24,11 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.security.secrets.vault import VaultKey
 from cluster_cli.security.secrets.vault_format import HEADER
-from cluster_cli.topology.files import certificate_files, kubernetes_files, module_files, resolve_path, rule_files
+from cluster_cli.topology.files import module_files, resolve_path
+from cluster_cli.topology.local_files import local_files
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.path_types import LOGIN_KEY, SOFTWARE
 from cluster_cli.topology.playbook_files import is_large, playbook_files
-from cluster_cli.topology.site_pairs import all_pairs
-from cluster_cli.topology.walks import backends
 
 FORMAT = 1
 MAX_BYTES = 16 << 20
@@ -39,6 +39,7 @@ METADATA_FILE, FILES_PREFIX, SECRETS, KNOWN_HOSTS, VAULT_KEY = (
     "known_hosts",
     "vault-key",
 )
+LEFT_OUT = {LOGIN_KEY: "it is a private SSH key", SOFTWARE: "it is software; keep a copy, or fetch it again"}
 OLD_KEY_PREFIX = f"{VAULT_KEY}.old-"  # followed by a number
 
 
@@ -172,17 +173,12 @@ def has_encrypted_content(files: Mapping[str, bytes]) -> bool:
 
 
 def referenced_files(topology: Topology, path: Path) -> Iterator[Path]:
-    """Yield the files and directories that a topology refers to, except SSH keys. `path` is the topology file."""
-    yield from (resolve_path(path, web.site) for web in topology.web.values() if web.site)
-    yield from (resolve_path(path, repository.signed_by) for repository in topology.system.repositories.values())
-    yield from (resolve_path(path, name) for _, name in certificate_files(topology))
-    yield from (resolve_path(path, pair.settings.hook) for pair in all_pairs(topology) if pair.settings.hook)
-    yield from rule_files(topology, path)
+    """Yield the files and directories that a topology uses, except those of LEFT_OUT. `path` is its file."""
+    for file in local_files(topology):
+        # Only some files of a module are kept, and a playbook comes with the files that it uses.
+        if file.kind not in LEFT_OUT and file.field[0] != "playbooks" and file.field[-1] != "module":
+            yield resolve_path(path, file.name)
     yield from module_files(topology, path)
-    yield from (resolve_path(path, name) for _, name in kubernetes_files(topology, with_sources=False))
-    yield from (
-        resolve_path(path, backend.error_page) for _, _, backend in backends(topology) if backend.error_page
-    )
     yield from (file for file in playbook_files(topology, path) if not is_large(file))
 
 
@@ -212,6 +208,11 @@ def files_not_stored(topology: Topology, path: Path) -> Iterator[tuple[str, str]
     """Yield the files that are not backed up, each with the reason."""
     yield from ((name, "it is outside the topology's directory") for name in files_outside(topology, path))
     yield from ((str(file), "it is larger than 1 MB") for file in playbook_files(topology, path) if is_large(file))
+    left_out = (file for file in local_files(topology) if file.kind in LEFT_OUT)
+    yield from {str(resolve_path(path, file.name)): LEFT_OUT[file.kind] for file in left_out}.items()
+    inside = (folder for folder in referenced_files(topology, path) if not is_outside(folder, path))
+    links = (item for folder in inside for item in sorted(folder.rglob("*")) if item.is_symlink())
+    yield from ((str(link), "it is a link to a directory") for link in links if link.is_dir())
 
 
 def is_outside(path: Path, topology: Path) -> bool:

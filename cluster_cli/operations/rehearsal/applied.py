@@ -11,7 +11,9 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.topology_file import FILE_NAME
 from cluster_cli.operations.backups.bundle import own_contents
 from cluster_cli.render.workspace import Workspace, short_path
-from cluster_cli.topology.files import STATE_FOLDER, certificate_files, resolve_path
+from cluster_cli.topology.files import STATE_FOLDER, resolve_path
+from cluster_cli.topology.local_files import local_files
+from cluster_cli.topology.path_types import TLS_KEY
 
 ARCHIVE = "applied.tar"
 Contents = Mapping[str, bytes]
@@ -20,11 +22,7 @@ Contents = Mapping[str, bytes]
 def present_files(workspace: Workspace) -> Contents:
     """Return the topology and its files, without secrets. Raises ClusterError if they are too large."""
     paths = workspace.paths
-    keys = (
-        resolve_path(paths.topology, name)
-        for path, name in certificate_files(workspace.topology)
-        if path[-1] == "key"
-    )
+    keys = (resolve_path(paths.topology, it.name) for it in local_files(workspace.topology) if it.kind == TLS_KEY)
     private = {key.read_bytes() for key in keys}
     left_out = (paths.grants.name, paths.secrets.name, STATE_FOLDER)
     contents = own_contents(workspace)

@@ -20,7 +20,9 @@ from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.history import rundir
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.security.secrets.vault import KEY_FILE_ENV, VaultKey
-from cluster_cli.topology.files import resolve_path, ssh_settings
+from cluster_cli.topology.files import resolve_path
+from cluster_cli.topology.local_files import local_files
+from cluster_cli.topology.path_types import LOGIN_KEY
 
 JOB_FILE = "runner-job.json"  # in the state directory: the job whose end this machine has not seen yet
 LOCAL_STATE = ("lock", "lock.owner.json", "tuning.lock", "twin.lock", "kubeconfig", JOB_FILE)
@@ -98,9 +100,9 @@ def version(workspace: Workspace) -> str:
 
 def ssh_keys(workspace: Workspace) -> Iterator[Path]:
     """Yield the private keys with which the nodes are reached."""
-    for _, ssh in ssh_settings(workspace.topology):
-        for key in filter(None, (ssh.key, ssh.jump_key)):
-            path = resolve_path(workspace.paths.topology, key)
+    for file in local_files(workspace.topology):
+        if file.kind == LOGIN_KEY and file.field[0] != "runners":
+            path = resolve_path(workspace.paths.topology, file.name)
             yield from (path, Path(f"{path}-cert.pub"))
 
 

@@ -11,7 +11,8 @@ from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
 from stat import S_ISDIR
 
-from cluster_cli.topology.files import exists, kubernetes_files, resolve_path
+from cluster_cli.topology.files import exists, resolve_path
+from cluster_cli.topology.local_files import local_files
 from cluster_cli.topology.model import Topology
 
 MAX_FILES = 200_000  # a directory with more files gets a random fingerprint, so every run regards it as changed
@@ -32,8 +33,8 @@ class LocalFiles:
     @classmethod
     def from_topology(cls, topology: Topology, path: Path) -> "LocalFiles":
         """Return an instance for the files that a topology can refer to. `path` is the topology file."""
-        sites = (resolve_path(path, web.site) for web in topology.web.values() if web.site)
-        return cls([path.parent, *sites, *(resolve_path(path, name) for _, name in kubernetes_files(topology))])
+        folders = (resolve_path(path, file.name) for file in local_files(topology) if file.shape != "file")
+        return cls([path.parent, *folders])
 
     def fingerprints(self, value: object) -> Iterator[str]:
         """Yield the fingerprints of all files that a value refers to, such as certificates, keys and web pages."""
