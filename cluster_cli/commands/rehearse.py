@@ -13,6 +13,7 @@ from cluster_cli.commands.options import cluster_argument, output_option, plain_
 CHANGES = {
     "none": "the files are those that the cluster last got, so the twin saw no change",
     "not_reproduced": "the change is only in parts that the twin lacks, so it was not tried",
+    "partly_reproduced": "the rest of the change was tried",
 }
 
 
@@ -57,7 +58,8 @@ def command(context: click.Context, /, output: str, **options: Any) -> None:
     clients of the drills use it. The report says what they noticed, and what
     the twin could not reproduce. No node of the cluster is contacted.
 
-    The exit code is 1 if the run failed, a client was interrupted, or a write was lost.
+    The exit code is 1 if the run failed, a client was interrupted or got another
+    status, a write was lost, or the twin lacks a part of the change.
     """
     from cluster_cli.operations.rehearsal.rehearse import Rehearsal, rehearse
 
@@ -69,6 +71,8 @@ def command(context: click.Context, /, output: str, **options: Any) -> None:
         step = (
             f"cluster up {options['cluster']}"
             if document["passed"]
+            else "try what the twin lacks on a cluster that may fail"
+            if len(document["reasons"]) == len(document["untried"])
             else "mend the topology, and repeat the command"
         )
         click.echo(f"next: {step}", err=True)

@@ -45,6 +45,7 @@ INTERRUPTS = """\
     - name: Rebuild an index
       ansible.builtin.shell: systemctl stop nginx; sleep 8; systemctl start nginx; sleep 3
 """
+DENY = "config: http-request deny"
 COUNTERS = f"""table inet {TABLE} {{ chain count {{ type filter hook prerouting priority -500;
     ip saddr {TWIN} ip daddr {TWIN} counter
     ip saddr {TWIN} ip daddr != {{ {TWIN}, 224.0.0.0/4 }} counter
@@ -99,3 +100,12 @@ def test_a_valid_change_that_interrupts_clients_fails_and_production_does_not_no
     assert "retries 2" not in stack.on("n1", "cat /etc/haproxy/haproxy.cfg")
     (connection := HTTPConnection(PRODUCTION, timeout=30)).request("GET", "/")
     assert connection.getresponse().status == 200
+
+
+def test_a_frontend_that_denies_everything_and_a_change_that_the_twin_lacks_both_fail(production):
+    stack, playbook = production
+    denying = TOPOLOGY.replace("own.yml", str(playbook)).replace("backend: shop}", f"backend: shop, {DENY}}}")
+    (stack.folder / "topology.yml").write_text(denying + "firewall: {clients: [10.89.58.0/24]}\n")
+    code, report = rehearse(stack)
+    assert (code, report["change"], report["untried"]) == (1, "partly_reproduced", ["firewall.clients"])
+    assert [client["error"] for client in report["clients"]] == ["status 403 instead of 200"]

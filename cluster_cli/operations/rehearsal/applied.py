@@ -1,6 +1,7 @@
 """Keep the files that a cluster last got, which are where a rehearsal starts."""
 
 import io
+import json
 import os
 import tarfile
 from collections.abc import Mapping
@@ -9,13 +10,17 @@ from pathlib import Path
 from cluster_cli.base import files
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.topology_file import FILE_NAME
-from cluster_cli.operations.backups.bundle import own_contents
+from cluster_cli.operations.backups.bundle import LEFT_OUT, files_not_stored, own_contents
+from cluster_cli.render.designs import content_digest
 from cluster_cli.render.workspace import Workspace, short_path
-from cluster_cli.topology.files import STATE_FOLDER, resolve_path
+from cluster_cli.runs.node_state.given_files import fingerprint
+from cluster_cli.topology.files import STATE_FOLDER, module_files, resolve_path
 from cluster_cli.topology.local_files import local_files
 from cluster_cli.topology.path_types import TLS_KEY
+from cluster_cli.topology.playbook_files import used_files
 
 ARCHIVE = "applied.tar"
+DIGESTS = ".digests.json"  # stands beside the files, and also covers those that are not kept
 Contents = Mapping[str, bytes]
 
 
@@ -32,7 +37,26 @@ def present_files(workspace: Workspace) -> Contents:
         for name, data in contents.items()
         if Path(name).parts[0] not in left_out and data not in private
     }
-    return kept | {FILE_NAME: topology}
+    return kept | {FILE_NAME: topology, DIGESTS: json.dumps(field_digests(workspace), sort_keys=True).encode()}
+
+
+def field_digests(workspace: Workspace) -> dict[str, dict[str, object]]:
+    """Return a digest of the files of each field, and whether some of them are not kept because of their place."""
+    topology, path = workspace.topology, workspace.paths.topology
+    not_kept, digests = {Path(name) for name, _ in files_not_stored(topology, path)}, {}
+    for file in (file for file in local_files(topology) if file.kind not in LEFT_OUT):
+        found = resolve_path(path, file.name)
+        if file.field[0] == "playbooks":
+            used = used_files(found, path)
+        elif file.field[-1] == "module":
+            used = [it for it in module_files(topology, path) if STATE_FOLDER not in it.parts]
+        else:
+            used = [found]
+        # What is not kept can be large, so its content is not read.
+        unread = [fingerprint(it) for it in used if it in not_kept]
+        digest = content_digest([it for it in used if it not in not_kept]) + "".join(unread)
+        digests[".".join(map(str, file.field))] = {"digest": digest, "is_outside": bool(unread)}
+    return digests
 
 
 def store_applied(workspace: Workspace) -> None:

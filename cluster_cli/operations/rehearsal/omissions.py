@@ -31,6 +31,7 @@ OMITTED = {
     "backup stores": ("backup.store", "backup.stores"),
     "hooks": ("databases.*.second_site.hook", "shares.*.second_site.hook"),
 }
+REPLACED = ("provider", "network", "system.bundle")
 # With these, a playbook works on the control machine, which does have a route to production, or needs its key.
 BEYOND_THE_NODES = re.compile(
     rb"delegate_to|local_action|localhost|connection['\"]?: *['\"]?(ansible\.builtin\.)?local|add_host"
@@ -62,6 +63,12 @@ def delete(values: Values, path: FieldPath) -> FieldPath:
     if deepest[1]:
         del deepest[0][deepest[1][-1]]
     return deepest[1]
+
+
+def omitted_paths(values: Values) -> Iterator[FieldPath]:
+    """Yield the paths in a topology that `omit` deletes whatever their values are, or that a twin replaces."""
+    for pattern in (*REPLACED, *(pattern for patterns in OMITTED.values() for pattern in patterns)):
+        yield from matches(values, pattern.split("."))
 
 
 def omit(values: Values, topology: Path) -> Iterator[str]:

@@ -16,9 +16,9 @@ def store_result(state: Path, document: Mapping[str, Any]) -> None:
 
 
 def has_passed(state: Path, version: str) -> bool:
-    """Return whether the last rehearsal was of this version of the files, and passed."""
+    """Return whether the last rehearsal was of this version of the files, tried all of it, and passed."""
     try:
         document = json.loads((state / FILE_NAME).read_text(encoding="utf-8"))
     except (OSError, ValueError):
         return False
-    return bool(document.get("passed") and document.get("version") == version)
+    return bool(document.get("passed") and document.get("untried") == [] and document.get("version") == version)

@@ -2,7 +2,7 @@
 
 import os
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from ipaddress import IPv4Network
@@ -23,10 +23,11 @@ from cluster_cli.operations.down import destroy_nodes
 from cluster_cli.operations.drills.measures import slo_violations
 from cluster_cli.operations.existing.losses import ALL
 from cluster_cli.operations.fleet.fleet import summarise
-from cluster_cli.operations.rehearsal.applied import Contents, applied_files, present_files, unpack
+from cluster_cli.operations.rehearsal.applied import DIGESTS, Contents, applied_files, present_files, unpack
 from cluster_cli.operations.rehearsal.noticing import under_clients
 from cluster_cli.operations.rehearsal.record import store_result
 from cluster_cli.operations.rehearsal.twin import Twin, twin_name
+from cluster_cli.operations.rehearsal.untried import untried_fields, untried_files
 from cluster_cli.render.designs import merged_file
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
@@ -107,9 +108,13 @@ def rehearse(request: Rehearsal) -> dict[str, Any]:
         unpack(old_files, folder, replacing=new_files)
         before = twin.write(old, OLD_BUNDLE)
         supply_old(before, folder)
-        is_reproduced = old_files == new_files or differs(
-            old_files, new_files, path.read_text(encoding="utf-8"), new_text, designs
-        )
+        is_reproduced = differs(old_files, new_files, path.read_text(encoding="utf-8"), new_text, designs)
+
+        new_values, old_values = twin.originals
+        untried = sorted(untried_fields(old_values, new_values, twin.omitted))
+        untried += untried_files(old_files, new_files, twin.omitted)
+        if not (is_reproduced or untried) and old_values != new_values:
+            untried = ["the topology"]
 
         tell(f"building the twin with the topology that {name} last got")
         lab = f"name: {before.topology.name}\nprovider: {before.topology.provider}\nnodes: {{node: {{}}}}\n"
@@ -127,10 +132,12 @@ def rehearse(request: Rehearsal) -> dict[str, Any]:
             return [f"the run failed: {first_line(summary)}"] if summary.code else []
 
         tell("applying the new topology under clients")
-        reasons, clients, unmeasured = under_clients(before, change)
+        failures, noticed = under_clients(before, change)
+        reasons, clients, unmeasured = failures + noticed.new_answers, noticed.clients, noticed.unmeasured
         slo = workspace.topology.slo
         reasons += slo_violations(slo.model_copy(update={"outage": min(slo.outage, request.outage)}), clients)
-        reasons += ["no client worked in the twin, so nothing was measured"] * (bool(unmeasured) and not clients)
+        reasons += [f"{client} did not work in the twin, so it was not measured" for client in unmeasured]
+        reasons += [f"the twin could not try the change of {part}" for part in untried]
         twin.note(*(f"the client {client}: {why}" for client, why in unmeasured.items()))
         document = {
             "schema_version": SCHEMA_VERSION,
@@ -138,13 +145,21 @@ def rehearse(request: Rehearsal) -> dict[str, Any]:
             "version": version,
             "passed": not reasons,
             "reasons": reasons,
-            "change": "none" if old_files == new_files else "reproduced" if is_reproduced else "not_reproduced",
+            "change": kind_of_change(untried, is_reproduced=is_reproduced),
+            "untried": untried,
             "clients": [asdict(client) for client in clients],
             "not_reproduced": twin.lacks,
         }
         store_result(workspace.paths.state, document)
         entry.code = int(bool(reasons))
     return document
+
+
+def kind_of_change(untried: Sequence[str], *, is_reproduced: bool) -> str:
+    """Return how much of the change the twin saw. It is "none" if nothing but comments has changed."""
+    if untried:
+        return "partly_reproduced" if is_reproduced else "not_reproduced"
+    return "reproduced" if is_reproduced else "none"
 
 
 def supply_old(before: Workspace, folder: Path) -> None:
@@ -161,7 +176,7 @@ def differs(old_files: Contents, new_files: Contents, old_text: str, new_text: s
     """Return whether the twin sees any of the change: in its topology, or in a file that is no topology."""
     changed = {name for name in {*old_files, *new_files} if old_files.get(name) != new_files.get(name)}
     is_topology_changed = old_text.replace(OLD_BUNDLE, NEW_BUNDLE) != new_text
-    return is_topology_changed or bool(changed - {FILE_NAME, *designs})
+    return is_topology_changed or bool(changed - {FILE_NAME, DIGESTS, *designs})
 
 
 def first_line(summary: RunSummary) -> str:

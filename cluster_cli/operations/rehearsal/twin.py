@@ -12,7 +12,7 @@ from typing import Any
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.operations.rehearsal.omissions import Values, delete, omit
+from cluster_cli.operations.rehearsal.omissions import NODE_FIELDS, Values, delete, omit, omitted_paths
 from cluster_cli.providers.traits import CONTAINER_ENGINES
 from cluster_cli.render.designs import read_merged
 from cluster_cli.render.load import TopologyError
@@ -23,6 +23,7 @@ from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
 from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet
 from cluster_cli.topology.merging import from_file
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.references import node_references
 from cluster_cli.topology.walks import backends, networks
 
@@ -42,7 +43,7 @@ def surplus_nodes(versions: Sequence[Topology]) -> list[str]:
     fixed = set()
     for number, topology in enumerate(versions):
         for name, node in topology.nodes.items():
-            places[name].append((number, node.site, node.weight, node.drained, node.release))
+            places[name].append((number, node.model_dump_json(exclude={"address", *NODE_FIELDS})))
         for path, name in node_references(topology):
             places[name].append((number, *(step for step in path if isinstance(step, str))))
             if not LARGE_GROUPS.intersection(path):
@@ -90,6 +91,8 @@ class Twin:
         original: The cluster's topology file.
         path: The twin's topology file.
         lacks: What the twin does not reproduce.
+        omitted: The fields that the twin lacks in one of the versions.
+        originals: The values of each version that was written, before anything was left out.
     """
 
     original: Path
@@ -97,6 +100,8 @@ class Twin:
     subnet: IPv4Network
     versions: Sequence[Topology]
     lacks: list[str] = field(default_factory=list)
+    omitted: set[FieldPath] = field(default_factory=set)
+    originals: list[Values] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self.surplus = surplus_nodes(self.versions)
@@ -119,10 +124,14 @@ class Twin:
 
     def write(self, topology: Topology, bundle: str) -> Workspace:
         """Replace the cluster's topology at `path`, where its files have been unpacked, with the twin's."""
-        values = self.smaller(self.read_values(), topology)
+        self.originals.append(original := self.read_values())
+        values = self.smaller(original, topology)
         self.note(*omit(values, self.path))
+        self.omitted.update(omitted_paths(original))
+        self.omitted.update(("playbooks", it) for it in topology.playbooks if it not in values["playbooks"])
         for path, _, backend in backends(topology):
             outside = [name for name, server in backend.servers.items() if server.address]
+            self.omitted.update((*path, "servers", name) for name in outside)
             self.note(
                 *(f"the server {name} of backend {path[-1]}, which is outside the cluster" for name in outside)
             )
@@ -136,7 +145,7 @@ class Twin:
         provider = values["provider"] if topology.traits.on_this_machine else CONTAINER_ENGINES[0]
         values |= {"name": twin_name(topology.name), "provider": provider, "network": {"subnet": str(self.subnet)}}
         values["lab"] = values.get("lab", {}) | {"release": release, "closed": True}
-        return self.write_valid(values)
+        return self.write_valid(values, topology)
 
     def read_values(self) -> Values:
         """Return the merged topology. A file that was not unpacked, being elsewhere, is used where it is."""
@@ -155,8 +164,13 @@ class Twin:
         text = reduce(remove, (node for node in self.surplus if node in topology.nodes), as_text(values))
         return dict(json.loads(json.dumps(read_merged(text, self.path).tree.plain)))
 
-    def write_valid(self, values: Values) -> Workspace:
-        """Write the topology, without the fields that a lab cannot have. Raises ClusterError if that fails."""
+    def write_valid(self, values: Values, topology: Topology) -> Workspace:
+        """Write the topology, without the fields that a lab cannot have.
+
+        Raises ClusterError if that fails, or if the twin would lack a whole service that runs on its nodes.
+        """
+        whole = {path[0] for path, _ in node_references(topology)} - {path[0] for path in self.omitted}
+        first_problems: dict[str | int, Problem] = {}
         for _ in range(MAX_ROUNDS):
             self.path.write_text(as_text(values), encoding="utf-8")
             try:
@@ -167,6 +181,11 @@ class Twin:
                     path := delete(values, problem.path)
                 ):
                     break
+                first_problems.setdefault(path[0], problem)
+                if len(path) == 1 and path[0] in whole:
+                    problem = first_problems[path[0]]
+                    break
+                self.omitted.add(path)
                 self.note(f"{'.'.join(map(str, path))}: {problem.message}")
             else:
                 return workspace

@@ -91,7 +91,10 @@ def test_a_link_to_a_directory_is_named(tmp_path):
     ("section", "problem"),
     [
         ("playbooks: {app: {file: app.yml}}", "playbooks.app.file: a runner's job cannot carry files/large"),
-        ("spark: {masters: [n1], workers: [n1], source: spark.tgz}", "spark.source: a runner's job cannot carry"),
+        (
+            "spark: {masters: [n1], workers: [n1], clients: [n1], source: spark.tgz}",
+            "spark.source: a runner's job cannot carry",
+        ),
     ],
 )
 def test_runners_are_refused_with_a_file_that_no_job_carries(tmp_path, section, problem):

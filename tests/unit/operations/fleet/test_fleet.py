@@ -164,7 +164,7 @@ def test_a_fleet_can_require_a_passed_rehearsal_of_the_present_files(fleet):
     Path("fleet.yml").write_text("clusters: [ams]\nrehearsal: required\n")
     canary = Workspace.open("ams")
     assert (fleet("up")[0], changes()) == (2, [])
-    store_result(canary.paths.state, {"passed": True, "version": summarise(canary).version})
+    store_result(canary.paths.state, {"passed": True, "untried": [], "version": summarise(canary).version})
     assert fleet("up")[0] == 0
     Path("design.yml").write_text(DESIGN.replace("80", "81"))
     assert fleet("up")[1]["error"]["what"].startswith("no rehearsal of the present files of ams has passed")

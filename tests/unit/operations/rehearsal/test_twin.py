@@ -5,8 +5,13 @@ from ipaddress import IPv4Network
 import pytest
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.operations.rehearsal.applied import applied_files, present_files, store_applied, unpack
+from cluster_cli.operations.drills.clients import Result
+from cluster_cli.operations.drills.measures import measure_client
+from cluster_cli.operations.rehearsal.applied import DIGESTS, applied_files, present_files, store_applied, unpack
+from cluster_cli.operations.rehearsal.noticing import with_new_statuses_failed
+from cluster_cli.operations.rehearsal.record import has_passed, store_result
 from cluster_cli.operations.rehearsal.twin import Twin, surplus_nodes
+from cluster_cli.operations.rehearsal.untried import untried_fields, untried_files
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.addresses import cluster_addresses
@@ -104,4 +109,69 @@ def test_the_applied_files_stay_when_the_present_ones_change(production):
     store_applied(production)
     (production.paths.topology.parent / "site/index.html").write_text("second")
     assert applied_files(production)["site/index.html"] == b"first"
-    assert set(applied_files(production)) == {"topology.yml", "site/index.html", "app.yml", "dns.yml"}
+    assert set(applied_files(production)) == {"topology.yml", "site/index.html", "app.yml", "dns.yml", DIGESTS}
+
+
+def test_a_twin_that_would_lack_a_whole_service_is_refused(tmp_path):
+    (folder := tmp_path / "shop").mkdir()
+    (folder / "topology.yml").write_text(render_template("kubernetes", "shop"))
+    copy_template_files("kubernetes", folder)
+    with pytest.raises(ClusterError, match="no lab can be a twin(.|\n)*images of Kubernetes"):
+        twin_of(Workspace.open(folder), tmp_path / "twin")
+
+
+def untried_after(production, tmp_path, edit):
+    """Return what a twin cannot try of the change that `edit` makes."""
+    old_files, folder = present_files(production), tmp_path / "twin"
+    edit()
+    changed = Workspace.open(production.paths.topology)
+    new_files = present_files(changed)
+    twin = Twin(changed.paths.topology, folder / "topology.yml", SUBNET, [production.topology, changed.topology])
+    for files, workspace in ((old_files, production), (new_files, changed)):
+        unpack(files, folder, replacing={})
+        twin.write(workspace.topology, "twin.tar")
+    return [*untried_fields(*twin.originals, twin.omitted), *untried_files(old_files, new_files, twin.omitted)]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "untried"),
+    [
+        ("bind: 80", "bind: 81", []),
+        ("time:", "  extra: {address: 10.0.0.50, ssh: {port: 2222}}\ntime:", []),
+        ("time:", "  web8: {ssh: {port: 2222}}\ntime:", ["nodes.web8.ssh"]),
+        ("ntp.example.com", "time.example.com", ["time.upstream"]),
+        ("10.0.0.0/24", "10.0.0.0/23", ["network"]),
+        ("  dns: {file: dns.yml}\n", "", ["playbooks.dns"]),
+    ],
+)
+def test_a_change_of_what_the_twin_lacks_is_untried_even_beside_another(production, tmp_path, old, new, untried):
+    text = PRODUCTION.replace(old, new).replace("port: 80}}", "port: 80, retries: 2}}")
+    assert untried_after(production, tmp_path, lambda: production.paths.topology.write_text(text)) == untried
+
+
+@pytest.mark.parametrize(("name", "untried"), [("app.yml", []), ("dns.yml", ["the files of playbooks.dns.file"])])
+def test_a_changed_file_of_an_omitted_playbook_is_untried(production, tmp_path, name, untried):
+    file = production.paths.topology.with_name(name)
+    assert untried_after(production, tmp_path, lambda: file.write_text(file.read_text() + "# new\n")) == untried
+
+
+def test_a_changed_file_outside_the_directory_is_untried(production, tmp_path):
+    path = production.paths.topology
+    (path.parent / "site").rename(tmp_path / "site")
+    path.write_text(PRODUCTION.replace("site: site", "site: ../site"))
+    untried = untried_after(Workspace.open(path), tmp_path, (tmp_path / "site/new.html").touch)
+    assert untried == ["the files of web.shop.site"]
+
+
+@pytest.mark.parametrize(
+    ("fields", "is_open"), [({"untried": []}, True), ({"untried": ["ssh"]}, False), ({}, False)]
+)
+def test_only_a_rehearsal_that_tried_everything_opens_the_gate(tmp_path, fields, is_open):
+    store_result(tmp_path, {"passed": True, "version": "1", **fields})
+    assert has_passed(tmp_path, "1") == is_open
+
+
+def test_a_new_status_counts_as_a_failure():
+    results = [Result("shop", at, "ok", status, "") for at, status in enumerate((200, 302, 302, 403, 200))]
+    measured = measure_client("shop", with_new_statuses_failed(results, 2), 2, 5)
+    assert (measured.requests, measured.failed, measured.error) == (3, 1, "status 403 instead of 200 or 302")
