@@ -139,7 +139,7 @@ def accept(cluster: Path, yes: bool) -> None:
     from cluster_cli.render.workspace import Workspace, short_path
 
     workspace = Workspace.open(cluster)
-    click.echo(f"accepted by: {', '.join(accept_secrets(workspace, yes=yes))}")
+    click.echo(f"accepted by: {', '.join(accept_secrets(workspace, yes=yes)) or 'no node'}")
     click.echo(f"next: cluster up {short_path(workspace)}", err=True)
 
 

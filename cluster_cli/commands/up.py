@@ -64,10 +64,10 @@ if TYPE_CHECKING:
 @click.option(
     "--start-empty",
     multiple=True,
-    metavar="DATABASE",
-    help="Allow DATABASE to start without any data. Use this option after you have replaced all of the database's "
-    "machines with new ones. The data on the old machines is not copied. `kubernetes` allows the same for its "
-    "control plane.",
+    metavar="NAME",
+    help="Allow a database or another store to start without its data, although it has backups or had other "
+    "machines. Use this option after all of its machines were lost, and then restore it. NAME is the name of its "
+    "backups, or `all`. The option erases nothing. Can be repeated.",
 )
 @click.option(
     "--erase-disk",

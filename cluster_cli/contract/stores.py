@@ -24,12 +24,15 @@ class DataStore(FileSet):
         nodes: The nodes from which a backup can be read, in the order in which they are tried.
         units: The systemd units to stop during a restore, in this order, on the nodes that are restored.
         unit_seconds: The time limit to stop or start a unit. A server saves or loads its data then.
+        kept_on: The groups of nodes that keep the data, if they are not `nodes`. It is lost if all machines of one
+            group are. `up` then requires `--start-empty`. There is no group if the data is outside the cluster.
         restore_warning: What a restore means for the service, for the question before it.
         restore_note: What the user must do after a restore.
         in_rebuild: Whether the rebuild of a lost cluster restores it. Stores are restored in the order in which
             they are declared.
         finished_by: For the rebuild of a lost cluster: the stage that only prepares the nodes while the variable
-            `cluster_restore_follows` is set, and runs again after the restore.
+            `cluster_restore_follows` is set, and runs again after the restore. If the variable
+            `cluster_lost_stores` has the store's name, the stage prepares the nodes, and fails.
     """
 
     name: str
@@ -38,6 +41,7 @@ class DataStore(FileSet):
     backup: bool | None = True
     units: tuple[str, ...] = ()
     unit_seconds: int = 900
+    kept_on: tuple[tuple[str, ...], ...] | None = None
     restore_warning: str = ""
     restore_note: str = ""
     in_rebuild: bool = True

@@ -7,7 +7,7 @@ from pathlib import Path
 from cluster_cli.base.caller import Question, ask_consent, current_caller, tell
 from cluster_cli.base.counts import count
 from cluster_cli.base.events import Detail, RunSummary
-from cluster_cli.operations.existing import data_machines, disks
+from cluster_cli.operations.existing import data_machines, disks, start_empty
 from cluster_cli.operations.existing.consent import Consent, ServicesInUseError, ask_to_replace
 from cluster_cli.operations.existing.losses import LossesError, ask_to_accept
 from cluster_cli.operations.rehearsal.applied import store_applied
@@ -23,7 +23,6 @@ from cluster_cli.runs.history.rundir import RunDir
 from cluster_cli.runs.outcome import Outcome, report_outcome
 from cluster_cli.runs.run import record_run
 from cluster_cli.services.backup.own_files import extra_copy_nodes
-from cluster_cli.services.kubernetes.members import NAME as KUBERNETES
 
 
 @dataclass(frozen=True)
@@ -39,7 +38,7 @@ class Request:
             the topology, and stopped nodes that cannot start again.
         may_delete_disposable: The same, but only if the nodes are disposable.
         replace_services: Whether services that are in use may be replaced without asking.
-        start_empty: The databases, or `kubernetes`, that may start without data on new machines.
+        start_empty: The databases and other stores that may start without data on new machines.
         erase_disks: The disks that may be erased, each as NODE:DEVICE.
         accept_losses: The names of the losses of data or work that need no question.
         is_rolling: Whether the run is a step of a change of one node at a time.
@@ -70,10 +69,11 @@ def bring_up(cluster: Path, request: Request) -> RunSummary:
     for name in request.nodes:
         workspace.host(name)
     disks.refuse_unknown_names(workspace.topology, request.erase_disks)
-    services = {KUBERNETES} if workspace.topology.kubernetes else set()
-    data_machines.forget_databases(workspace, [name for name in request.start_empty if name not in services])
-    if services.intersection(request.start_empty):
-        request = replace(request, variables={"cluster_start_empty": list(request.start_empty)})
+    if request.start_empty:
+        names = start_empty.expand_names(workspace.topology, request.start_empty)
+        data_machines.forget_databases(workspace, names)
+        others = [name for name in names if name not in workspace.topology.databases]
+        request = replace(request, start_empty=names, variables={"cluster_start_empty": others} if others else {})
     if request.may_delete_disposable and workspace.topology.traits.disposable:
         request = replace(request, may_delete=True)
     folder, outcome = apply(workspace, replace(request, to_remove=nodes_to_remove(workspace, request)))
@@ -123,7 +123,12 @@ def apply(workspace: Workspace, request: Request) -> tuple[RunDir, Outcome]:
 
 def apply_with_consent(workspace: Workspace, request: Request) -> tuple[RunDir, Outcome]:
     """Apply the topology. If that would lose data or work, or replace services in use, ask the user first."""
-    consent = Consent(request.replace_services, disks=request.erase_disks, losses=request.accept_losses)
+    consent = Consent(
+        request.replace_services,
+        disks=request.erase_disks,
+        losses=request.accept_losses,
+        start_empty=request.start_empty,
+    )
     try:
         return run_up(workspace, request, consent)
     except LossesError as error:

@@ -15,7 +15,7 @@ from cluster_cli.runs import identity
 from cluster_cli.runs.identity import Identities, secrets_of
 from cluster_cli.runs.run import CONTACT_STAGE, record_run
 from cluster_cli.security.secrets.declared import needed_secrets
-from cluster_cli.security.secrets.identity import FOREIGN, Entries, describe, differences
+from cluster_cli.security.secrets.identity import FOREIGN, Entries, describe, differences, is_set_up
 from cluster_cli.security.secrets.store import parse_entries
 from cluster_cli.services.backup.own_files import all_copy_nodes
 
@@ -100,5 +100,6 @@ def accept_secrets(workspace: Workspace, *, yes: bool) -> list[str]:
             "backups that an old key encrypts cannot be opened without it"
         )
         confirm_name(workspace.topology.name, consequence, yes)
-        identity.record_secrets(workspace, run.identities)
-        return list(run.identities)
+        set_up = {name: node for name, node in run.identities.items() if is_set_up(node)}
+        identity.record_secrets(workspace, set_up)
+        return list(set_up)

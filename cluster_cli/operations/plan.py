@@ -111,6 +111,9 @@ def compute_plan(run: Run, request: PlanRequest, outcome: Outcome) -> Plan:
     stages = stages_for(set(inventory.groups()), tuple(request.only), run.workspace.stages)
     existing = inspect_nodes(run, reachable, [stage.name for stage in stages])
     refuse_destruction(existing.losses)
+    changes += [
+        Change(it.empty.nodes[0], EXISTING, f"{it}; `up` needs --start-empty") for it in existing.lost_stores
+    ]
     changes += [Change(item.node, EXISTING, item.text, action=item.action) for item in existing.initial_data]
     changes += [Change(disk.use.node, EXISTING, disk.action, action=disk.action) for disk in existing.new_disks]
     changes += [Change(name, LAB, "remove the node", action=REMOVE) for name in removed_nodes(run.workspace)]

@@ -10,7 +10,7 @@ from cluster_cli.base.events import Listener, Step, fan_out
 from cluster_cli.nodes import contact
 from cluster_cli.operations.acme_certificates import order_due
 from cluster_cli.operations.backups import copies, own_files
-from cluster_cli.operations.existing import data_machines, disks, holdings
+from cluster_cli.operations.existing import data_machines, disks, holdings, start_empty
 from cluster_cli.operations.existing.consent import Consent, record_consent, require_consent
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import Inspection, inspect_nodes
@@ -18,6 +18,7 @@ from cluster_cli.operations.existing.losses import require_accepted
 from cluster_cli.operations.existing.services import ReplacedService
 from cluster_cli.operations.identity import compare_with_stored_copy, confirm_before_creating
 from cluster_cli.operations.removed_nodes import postpone_removal, remove
+from cluster_cli.operations.upgrade import progress
 from cluster_cli.providers.interface import Note
 from cluster_cli.providers.lifecycle import start_nodes
 from cluster_cli.render.stages import CERTIFICATE_STAGES, LAB, Stage, stages_for
@@ -145,10 +146,18 @@ def up(
         finish_copies(run, reachable)
     inspection = inspect_nodes(run, reachable, [stage.name for stage in stages])
     require_accepted(inspection.losses, consent.losses)
+    lost = () if prepare_rebuild else inspection.lost_stores  # a rebuild restores the data afterwards
+    replaced_nodes = progress.nodes_to_repeat(workspace) if is_rolling else ()
+    if waiting := start_empty.require_consent(lost, consent.start_empty, replaced_nodes):
+        variables = {**(variables or {}), "cluster_lost_stores": waiting}
     disks.require_named(inspection.new_disks, consent.disks)
     replace_services(run, inspection.replaced, consent)
     for loss in inspection.losses:
         run.emit(Step(EXISTING, f"accepted: {loss.name}: {loss.text}", keep=True))
+    for store in (store for store in lost if store.empty.name not in waiting):
+        run.emit(
+            Step(EXISTING, f"{store.empty.name} starts empty; to restore it: {store.restore_command}", keep=True)
+        )
     record_secrets(workspace, {name: node for name, node in run.identities.items() if name in reachable})
     if supply:
         with run.stage(BUNDLE, TITLES[BUNDLE]):

@@ -7,7 +7,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.nodes import identity, sessions, ssh
 from cluster_cli.nodes.contact import fingerprints
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.security.secrets.identity import FOREIGN, NodeIdentity, Record, conflicts, describe
+from cluster_cli.security.secrets.identity import FOREIGN, NodeIdentity, Record, conflicts, describe, is_set_up
 from cluster_cli.security.secrets.store import Secrets
 
 Identities = Mapping[str, NodeIdentity]  # by node
@@ -21,7 +21,7 @@ def secrets_of(workspace: Workspace) -> Secrets:
 
 def conflicts_by_node(secrets: Secrets, identities: Identities) -> dict[str, list[str]]:
     """Return the nodes that do not belong to these secrets, with the reasons."""
-    if not any(node["record"] or node["authorities"] for node in identities.values()):
+    if not any(map(is_set_up, identities.values())):
         return {}
     entries = secrets.entries()
     current = describe(entries)

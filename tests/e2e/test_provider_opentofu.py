@@ -1,7 +1,9 @@
 """The provider `opentofu` against real OpenTofu, with a module whose machines are files."""
 
 # Needs: micromamba
+import os
 import shutil
+import subprocess
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
@@ -131,7 +133,9 @@ def test_the_state_is_private_backed_up_and_never_guessed(site: Site) -> None:
 
 
 def tofu(site: Site, *words: str) -> None:
-    site.provider.program.run(*words)
+    program = site.provider.program
+    variables = os.environ | {"TF_DATA_DIR": str(program.data), "CHECKPOINT_DISABLE": "1"}
+    subprocess.run([program.path, *words], cwd=program.root, env=variables, check=True, capture_output=True)
 
 
 def test_an_empty_backend_creates_and_forgets_nothing(site: Site, platform: Path) -> None:

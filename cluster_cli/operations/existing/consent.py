@@ -26,12 +26,14 @@ class Consent:
         shown: The replacements that the user saw and confirmed.
         disks: The disks that may be erased, each as NODE:DEVICE. `everything` does not cover disks.
         losses: The names of the losses that the user accepts. `everything` does not cover them either.
+        start_empty: The stores that may start without their data, although they have backups.
     """
 
     everything: bool = False
     shown: Collection[ReplacedService] = field(default=())
     disks: Collection[str] = ()
     losses: Collection[str] = ()
+    start_empty: Collection[str] = ()
 
     def covers(self, replaced: ReplacedService) -> bool:
         """Return whether this service may be replaced."""

@@ -8,12 +8,11 @@ import json
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.files import replace
 from cluster_cli.operations.existing.data_directory import DataDirectory
 from cluster_cli.operations.existing.databases import join_names
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.topology.problems import did_you_mean
 
 FILE = "data-machines.json"
 
@@ -74,14 +73,7 @@ def record_data_nodes(workspace: Workspace, nodes: Collection[str]) -> None:
 
 
 def forget_databases(workspace: Workspace, databases: Collection[str]) -> None:
-    """Forget where the data of these databases is, so that they are allowed to start empty.
-
-    Raises ClusterError (exit 2) if one of the databases is not in the topology.
-    """
-    declared = workspace.topology.databases
-    for name in databases:
-        if name not in declared:
-            raise ClusterError(f'no database "{name}"', hint=did_you_mean(name, list(declared)), code=Exit.USAGE)
+    """Forget where the data of these databases is, so that they are allowed to start empty."""
     save_record(
         workspace, {name: nodes for name, nodes in load_record(workspace).items() if name not in databases}
     )

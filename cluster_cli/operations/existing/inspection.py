@@ -17,17 +17,20 @@ from cluster_cli.operations.existing import (
     data_machines,
     databases,
     disks,
+    empty_stores,
     holdings,
     logins,
     releases,
     servers,
     services,
+    start_empty,
 )
 from cluster_cli.operations.removed_nodes import run_on_removed_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state import work
 from cluster_cli.runs.node_state.inputs import preload_program_files
 from cluster_cli.runs.run import Run
+from cluster_cli.security.secrets.identity import is_set_up
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.services import SERVICES
 
@@ -64,6 +67,7 @@ class Inspection:
         new_disks: The disks that the run would format.
         record: The nodes' record of the holdings.
         losses: The data or work that the run would drop, hide or end.
+        lost_stores: The stores that have backups, and that the run would start without data.
     """
 
     replaced: tuple[services.ReplacedService, ...] = ()
@@ -74,6 +78,7 @@ class Inspection:
     new_disks: tuple[disks.NewDisk, ...] = ()
     record: holdings.Record = field(default_factory=holdings.Record)
     losses: tuple[Loss, ...] = ()
+    lost_stores: tuple[start_empty.LostStore, ...] = ()
 
     @property
     def all_unused(self) -> bool:
@@ -89,7 +94,7 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
     workspace = run.workspace
     # A lab node has no pre-existing services, so the probes for them are skipped in labs.
     probes = [STATE, "releases", *([] if workspace.topology.traits.disposable else ["services", "servers"])]
-    probes.append(holdings.PROBE)
+    probes += [holdings.PROBE, empty_stores.PROBE]
     if logins.STAGE in stages and not workspace.topology.traits.disposable:
         probes.append("logins")
     if databases.STAGES & set(stages):
@@ -136,7 +141,16 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
             new_disks,
             record,
             tuple(losses),
+            find_lost_stores(run, reports),
         )
+
+
+def find_lost_stores(run: Run, reports: Mapping[str, Mapping[str, Any]]) -> tuple[start_empty.LostStore, ...]:
+    """Return the stores without data that have backups. Backup nodes are asked only if a store has no data."""
+    set_up = {name: is_set_up(node) for name, node in run.identities.items()}
+    machines = empty_stores.Machines(set_up, reports.get("databases", {}), reports[empty_stores.PROBE])
+    empty = list(empty_stores.empty_stores(run.workspace.topology, machines))
+    return start_empty.lost_stores(run.workspace, empty, set_up) if empty else ()
 
 
 def check_databases(workspace: Workspace, reports: Mapping[str, Any]) -> tuple[databases.InitialData, ...]:
@@ -162,6 +176,8 @@ def run_probes(run: Run, nodes: Sequence[str], probes: Sequence[str]) -> dict[st
             return PRECHECKS[name].request(topology, node)
         if name == holdings.PROBE:
             return probe_source(name), holdings.probe_arguments(topology)
+        if name == empty_stores.PROBE:
+            return probe_source(name), empty_stores.probe_arguments(topology, node)
         if name == "disks":
             return disks.source(), disks.devices_on(topology, node)
         if name == "servers":

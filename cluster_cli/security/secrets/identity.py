@@ -46,6 +46,11 @@ class NodeIdentity(TypedDict):
     authorities: list[str]
 
 
+def is_set_up(node: NodeIdentity) -> bool:
+    """Return whether `cluster` has set a node up, or has begun to."""
+    return node["record"] is not None or bool(node["authorities"])
+
+
 def describe(entries: Entries, earlier: Iterable[Record] = ()) -> Record:
     """Return the record of these secrets. It remembers the values that the `earlier` records had."""
     if RECOVERY_KEY not in entries:

@@ -18,7 +18,8 @@ __kubernetes_wishes:
   upgrade: "{{ kubernetes_upgrade }}"
   renew: "{{ certificates_to_renew | default([]) }}"
   start: >-
-    {{ 'restore' if cluster_restore_follows | default(false) else 'empty' if 'kubernetes' in cluster_start_empty | default([]) else '' }}
+    {{ 'restore' if cluster_restore_follows | default(false) else 'empty' if 'kubernetes' in cluster_start_empty | default([])
+       else 'lost' if 'kubernetes' in cluster_lost_stores | default([]) else '' }}
 __kubernetes_request: "{{ __kubernetes_settings | combine(__kubernetes_wishes) }}"
 
 __kubernetes_sources:

@@ -29,6 +29,8 @@ def test_a_lost_control_plane_is_not_replaced_by_an_empty_one_without_consent() 
     assert "cluster restore kubernetes" in refusal.value.hint
     assert plan.beginning(lost, CONTROL_PLANE, "empty") == "create"
     assert plan.beginning(lost, CONTROL_PLANE, "restore") == "wait"
+    with pytest.raises(ClusterError, match="but it has backups"):
+        plan.beginning(states(a="", b="", c=""), CONTROL_PLANE, "lost")
 
 
 def test_a_node_with_data_acts_before_an_empty_first_node() -> None:

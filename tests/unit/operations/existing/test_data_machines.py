@@ -58,8 +58,6 @@ def test_unreachable_machines_stay_in_the_record() -> None:
 
 
 def test_the_user_can_allow_an_empty_start() -> None:
-    with pytest.raises(ClusterError, match='no database "mian"'):
-        data_machines.forget_databases(make_workspace(NEW, 4), ["mian"])
     data_machines.forget_databases(make_workspace(NEW, 4), ["main"])
     assert check_databases(make_workspace(NEW, 4), dict.fromkeys(NEW, EMPTY)) == ()
 
@@ -71,7 +69,7 @@ def test_the_record_of_machines_with_data_is_updated_when_nodes_change() -> None
     assert list(data_machines.load_record(make_workspace(nodes, 3))["main"]) == list(nodes)
 
 
-def test_a_database_can_start_empty_on_its_reinstalled_machines() -> None:
+def test_reinstalled_machines_have_left_no_data_behind() -> None:
     assert check_databases(make_workspace(OLD, 1), dict.fromkeys(OLD, EMPTY)) == ()
 
 

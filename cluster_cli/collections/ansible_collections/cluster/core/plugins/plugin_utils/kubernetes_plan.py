@@ -37,15 +37,17 @@ def beginning(states: States, control_plane: Sequence[str], start: str) -> Liter
     """Return whether the cluster runs, must be created, or waits for a restore. Raises ClusterError if it is lost.
 
     Args:
-        start: "empty" or "restore" if the user has said what a control plane without data should do.
+        start: "empty" or "restore" if the user has said what a control plane without data should do. "lost"
+            if it has backups.
     """
     if holders(states, control_plane) or not states.keys() >= {*control_plane}:
         return "runs"  # perhaps on a node that was not asked
-    if start:
+    if start in ("empty", "restore"):
         return "wait" if start == "restore" else "create"
-    if members := [node for node, state in states.items() if state["joined"]]:
+    if (members := [node for node, state in states.items() if state["joined"]]) or start == "lost":
+        evidence = f"{', '.join(members)} had joined the cluster" if members else "it has backups"
         raise ClusterError(
-            f"no node of the control plane has data, but {', '.join(members)} had joined the cluster",
+            f"no node of the control plane has data, but {evidence}",
             hint="the nodes are ready for: cluster restore kubernetes --to cluster; "
             "or lose all objects and pods: cluster up --start-empty kubernetes",
         )
