@@ -23,6 +23,7 @@ NAME, SUBNET = "e2e-identity", "10.89.165.0/24"
 SECTIONS = {"hardening": {"enabled": False}}
 # The name, size and time of the last change of each file that a run could write.
 FILES = "find /etc /home /usr/local /var/lib/cluster -type f ! -path '*/.ansible/*' -printf '%p %s %C@\\n' | sort"
+only_on_a_machine = pytest.mark.parametrize("running", ["machine"], indirect=True)
 CHANGING = ("up", "plan", "secrets rotate ssh_host_authority", "access revoke n1", "upgrade --yes")
 
 
@@ -103,6 +104,7 @@ def test_the_node_has_no_secret_in_its_record(shop: Running) -> None:
     assert not [name for name, secret in shop.secrets.entries().items() if secret.value.strip() in record]
 
 
+@only_on_a_machine
 def test_plain_ansible_is_refused_too(shop: Running) -> None:
     def play(name: str) -> subprocess.CompletedProcess[str]:
         program = Path(sys.executable).with_name("ansible-playbook")
@@ -117,6 +119,7 @@ def test_plain_ansible_is_refused_too(shop: Running) -> None:
     assert shop.state() == before
 
 
+@only_on_a_machine
 def test_a_copy_from_before_a_rotation_is_refused(running: Running) -> None:
     path = running.secrets.path
     old = path.read_bytes()
@@ -124,10 +127,9 @@ def test_a_copy_from_before_a_rotation_is_refused(running: Running) -> None:
     current = path.read_bytes()
     path.write_bytes(old)
     running.refuses(("up", "secrets rotate ssh_host_authority"), "ssh_host_authority has an earlier value")
-    # A node of an earlier release has no record. It has the SSH CA, and outside a lab a copy of the secrets.
+    # A node of an earlier release has no record. It has the SSH CA, and a copy of the secrets.
     running.run(f"rm {IDENTITY_FILE}")
-    if not running.is_lab:
-        running.refuses(("up",), "ssh_host_authority has an earlier value")
+    running.refuses(("up",), "ssh_host_authority has an earlier value")
     use_other_secrets(running)
     running.refuses(("up",), "belongs to another cluster")
     path.unlink()

@@ -79,6 +79,7 @@ def test_nodes_are_removed_only_if_no_node_was_unreachable(
     for name in (
         "confirm_before_creating",
         "record_secrets",
+        "record_holdings",
         "make_secrets",
         "start_nodes",
         "contact_all",
