@@ -15,7 +15,7 @@ MAX_ERROR_PAGE_BYTES = 14_000  # the whole response must fit in one haproxy buff
 PGP_HEADER = b"-----BEGIN PGP PUBLIC KEY BLOCK-----"  # RFC 9580 section 6.2
 STATE_FOLDER = "opentofu-state"  # next to the topology; the root module that calls the user's module
 # Playbooks have their own rules. `cluster bundle` writes its file, and only some commands need the others.
-CHECKED_WHEN_USED = (("playbooks",), ("system", "bundle"), ("runners",), ("opentofu", "program"))
+CHECKED_WHEN_USED = (("playbooks",), ("system", "bundle"), ("runners",))
 
 
 def resolve_path(topology: Path, name: str) -> Path:
@@ -32,7 +32,7 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
         found = resolve_path(path, file.name)
         if any(exists(found, folder=shape == "directory") for shape in file.shape.split(" or ")):
             yield from content_problems(file, found)
-        elif not any(file.field[: len(start)] == start for start in CHECKED_WHEN_USED):
+        elif file.field[-1] != "program" and not any(file.field[: len(it)] == it for it in CHECKED_WHEN_USED):
             noun = "private key" if file.kind == LOGIN_KEY else file.shape
             yield Problem(file.field, f"there is no {noun} {file.name}", f"specify an existing {file.shape}")
     yield from rule_file_problems(topology, path)

@@ -13,14 +13,14 @@ name: e2e-start-empty
 provider: podman
 network: {subnet: 10.89.166.0/24}
 hardening: {enabled: false}
-nodes: {n1: {}, bak1: {}}
+nodes: {n1: {}, n2: {}, n3: {}, bak1: {}}
 databases:
-  main: {nodes: [n1], schemas: [shop], settings: {innodb_buffer_pool_size: 128M}}
+  main: {nodes: [n1, n2, n3], schemas: [shop], settings: {innodb_buffer_pool_size: 128M}}
 coordination:
-  locks: {nodes: [n1], backup: true}
+  locks: {nodes: [n1, n2, n3], backup: true}
 backup: {nodes: [bak1]}
 """
-SECONDS = 900
+NODES, SECONDS = ("n1", "n2", "n3"), 900
 
 
 @pytest.fixture(scope="module")
@@ -33,10 +33,11 @@ def test_an_empty_machine_needs_consent_and_the_hint_brings_the_data_back(lab: S
     lab.on("n1", "mariadb -e 'CREATE TABLE shop.t (i INT PRIMARY KEY); INSERT INTO shop.t VALUES (1), (2), (3)'")
     done = cluster("backup", "run", "--full", "-C", lab.folder, timeout=SECONDS)
     assert done.code == 0, done
-    lab.lab.kill("n1")
-    lab.lab.remove(["n1"], lambda *_: None)
+    for node in NODES:
+        lab.lab.kill(node)
+    lab.lab.remove(NODES, lambda *_: None)
 
-    for options in (("--yes",), ("--only", "base"), ("--start-empty", "main")):
+    for options in (("--only", "base", "--yes"), ("--start-empty", "main")):
         refused = cluster("up", lab.folder, *options)
         assert (refused.code, "would start empty" in refused.err) == (6, True), refused
     assert lab.lab.exec("n1", ["test", "-e", "/var/lib/cluster/ledger.json"]).returncode == 1

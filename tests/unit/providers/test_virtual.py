@@ -78,10 +78,12 @@ def test_a_missing_library_names_its_extra() -> None:
         library("no_such_module", "vsphere")
 
 
-@pytest.mark.parametrize("actions", [["delete"], ["delete", "create"], ["create", "delete"]])
+@pytest.mark.parametrize(
+    "actions", [["delete"], ["delete", "create"], ["create", "delete"], ["forget", "create"], ["forget"]]
+)
 def test_every_kind_of_destruction_in_a_plan_is_refused(actions: list[str]) -> None:
-    row = {"address": 'module.machines.disk.data["db1/data"]', "change": {"actions": actions}}
-    [change] = read_changes(json.dumps({"resource_changes": [row, row | {"change": {"actions": ["no-op"]}}]}))
+    row = {"address": 'module.machines.disk.data["db1/data"]', "mode": "managed", "change": {"actions": actions}}
+    [change] = read_changes(json.dumps({"resource_changes": [row, row | {"mode": "data"}]}))
     assert (change.node(["db1", "db10"]), change.node(["db"])) == ("db1", "")
     with pytest.raises(ClusterError, match="would destroy"):
         refuse_destruction([change], "")
