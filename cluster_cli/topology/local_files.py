@@ -5,6 +5,7 @@ from functools import reduce
 from typing import Any, get_args
 
 from cluster_cli.providers.traits import PROVIDERS
+from cluster_cli.topology.base import Model
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.fields import FilePath, Folder
 from cluster_cli.topology.kubernetes import Chart
@@ -53,7 +54,7 @@ def local_files(topology: Topology) -> tuple[LocalFile, ...]:
 
 def child(parent: Any, key: str | int) -> Any:
     """Return a field of a model, or an item of a map or list."""
-    return parent[key] if isinstance(parent, dict | tuple) else getattr(parent, str(key))
+    return getattr(parent, str(key)) if isinstance(parent, Model) else parent[key]
 
 
 def local_name(owner: object, key: str | int, value: str) -> str:
