@@ -24,7 +24,7 @@ from cluster_cli.runs.runner import converge
 def destroy_nodes(workspace: Workspace, notify: Notify) -> list[str]:
     """Delete the nodes, and all else that the provider created. Return their names."""
     provider = open_provider(workspace)
-    with record_command(workspace, "down", {}):
+    with record_command(workspace, "down", {}, uses_secrets=not workspace.topology.traits.disposable):
         refuse_busy(workspace)
         disable_hosts(workspace)
         ssh.close_all(workspace.inventory.hosts)

@@ -1,5 +1,6 @@
 """Check the secrets before a provider touches nodes, and let the user replace the secrets of running nodes."""
 
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 
 from cluster_cli.base.caller import tell
@@ -9,6 +10,7 @@ from cluster_cli.contract.secret_names import OPERATOR_KEY, RECOVERY_KEY
 from cluster_cli.nodes import contact
 from cluster_cli.nodes.identity import READ_PROGRAM, parse_identity
 from cluster_cli.operations.backups import own_files
+from cluster_cli.providers.interface import RUNNING
 from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs import identity
@@ -23,41 +25,45 @@ from cluster_cli.services.backup.own_files import all_copy_nodes
 def confirm_before_creating(workspace: Workspace) -> None:
     """Raise ClusterError if nodes that the provider created belong to other secrets.
 
-    The provider needs secrets, so the check at the first contact would come after new ones were stored. A lab that
-    needs no new secret and has its usual key is left to that check.
+    The provider needs secrets, so the check at the first contact would come after new ones were stored.
     """
-    secrets, traits = secrets_of(workspace), workspace.topology.traits
-    entries = secrets.entries()
-    is_familiar = has_usual_key(workspace, entries)
-    if (
-        traits.disposable
-        and is_familiar
-        and all(row.name in entries for row in needed_secrets(workspace.topology))
-    ):
-        return
-    if identities := identity.ask_known_nodes(workspace):
-        identity.refuse_other_secrets(secrets, identities)
-        compare_with_stored_copy(workspace, identities)
-    elif not is_familiar:
-        ask_provider(workspace, entries)
-
-
-def ask_provider(workspace: Workspace, entries: Entries) -> None:
-    """Raise ClusterError if the provider has nodes of other secrets. For nodes that SSH does not reach."""
     secrets = secrets_of(workspace)
+    ask = ask_lab if workspace.topology.traits.disposable else ask_machines
+    identities = ask(workspace, secrets.entries())
+    identity.refuse_other_secrets(secrets, identities)
+    compare_with_stored_copy(workspace, identities)
+
+
+def ask_lab(workspace: Workspace, entries: Entries) -> Identities:
+    """Return the identities of a lab's nodes. Raises ClusterError for a stopped lab of other secrets.
+
+    A lab that needs no new secret and has its usual key is not asked, because the first contact is early enough.
+    """
+    is_familiar = has_usual_key(workspace, entries)
+    if is_familiar and all(secret.name in entries for secret in needed_secrets(workspace.topology)):
+        return {}
+    provider = open_provider(workspace)
+    nodes = provider.states()
+    running = [node for node, state in nodes.items() if state == RUNNING]
+    with ThreadPoolExecutor() as pool:
+        outputs = pool.map(lambda node: provider.run(node, ["python3", "-Ic", READ_PROGRAM]).stdout, running)
+    identities = {node: it for node, text in zip(running, outputs, strict=True) if (it := parse_identity(text))}
+    has_other_key = not is_familiar and (not entries or workspace.paths.operator_key.exists())
+    if nodes and not identities and has_other_key:
+        raise identity.other_secrets_error(workspace.paths.secrets, {node: [FOREIGN] for node in nodes})
+    return identities
+
+
+def ask_machines(workspace: Workspace, entries: Entries) -> Identities:
+    """Return the identities of virtual machines. If none answers, the provider may refuse them by their marks."""
+    if (identities := identity.ask_known_nodes(workspace)) or has_usual_key(workspace, entries):
+        return identities
     try:
         provider = open_provider(workspace)
     except ClusterError:  # such as a password of the platform, for which the user first needs a secrets file
-        return
-    if not workspace.topology.traits.disposable:
-        provider.states(compare=True)  # it refuses machines whose mark is derived from other secrets
-        return
-    nodes = provider.states()
-    outputs = {node: provider.run(node, ["python3", "-Ic", READ_PROGRAM]).stdout for node in nodes}
-    identities = {node: found for node, text in outputs.items() if (found := parse_identity(text))}
-    identity.refuse_other_secrets(secrets, identities)
-    if nodes and not identities and (not entries or workspace.paths.operator_key.exists()):  # a stopped lab
-        raise identity.other_secrets_error(secrets.path, {node: [FOREIGN] for node in nodes})
+        return {}
+    provider.states(compare=True)
+    return {}
 
 
 def has_usual_key(workspace: Workspace, entries: Entries) -> bool:

@@ -224,7 +224,7 @@ def record_command(
 
     Args:
         locked: Whether to hold the cluster's lock during the block.
-        uses_secrets: Whether the command may generate or hand out secrets. The nodes must then belong to them.
+        uses_secrets: Whether the nodes must belong to the secrets, because the command changes or uses them.
     """
     cluster_lock = lock.held(workspace.paths.lock, verb) if locked else nullcontext()
     with cluster_lock, record_in_history(workspace, verb, rundir.new_name(verb), arguments) as entry:

@@ -91,3 +91,8 @@ class Ceph(Model):
     settings: dict[Section, dict[OptionName, OptionValue]] = Field(
         default={}, description="Your own options, by section, as for `ceph config set`."
     )
+
+    @property
+    def kept_on(self) -> tuple[tuple[str, ...], ...]:
+        """The groups of nodes without which the data is lost."""
+        return self.monitors, self.osds

@@ -106,3 +106,8 @@ class San(Model):
     multipath_config: ConfigLines | None = Field(
         default=None, description="Your own sections for multipath.conf, such as the `devices` of your array."
     )
+
+    @property
+    def kept_on(self) -> tuple[tuple[str, ...], ...]:
+        """The groups of nodes without which the data is lost. An array is no node."""
+        return ((self.target.node,),) if self.target else ()

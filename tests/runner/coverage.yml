@@ -13,7 +13,7 @@ Own kernels in a lab:
 OpenTofu:
   page: virtual-machines
   uses: OpenTofu 1.11. Containers boot with cloud-init, and `up` sets them up and verifies them.
-  lacks: [Terraform, a provider plugin, a cloud, a backend, "the template's image `debian:12`"]
+  lacks: [Terraform, a provider plugin, a cloud, a remote backend, a real plan with `forget`, "the template's image `debian:12`"]
 libvirt:
   page: virtual-machines
   uses: >-
@@ -161,6 +161,10 @@ Fleets:
   page: fleets
   uses: Labs for `fleet up` and `fleet status`. A stand-in for the clusters for `fleet upgrade`, `fleet plan`, the consents and the alerts.
   lacks: [the last four with real clusters]
+Empty machines:
+  page: lost-cluster
+  uses: A lab that loses all nodes of a database and of etcd, and keeps its backup node.
+  lacks: [a new backup node whose repository is in a bucket, Kubernetes without workers]
 Rehearsals:
   page: rehearse
   uses: The twin of one node with a load balancer and a web server. For the other templates, only the twin's topology is checked.
@@ -168,7 +172,7 @@ Rehearsals:
 Runners:
   page: runners
   uses: Containers, with one web server and two runners, for `up`, `plan`, `verify`, `status`, `upgrade` and the question of `down`.
-  lacks: [a change by any other command, secrets in sops, your own playbooks, the limit on swap]
+  lacks: [a change by any other command, secrets in sops, your own playbooks, the limit on swap, the refusal of other secrets]
 Bundles:
   page: closed-sites
   uses: >-

@@ -15,7 +15,8 @@ from cluster_cli.security.secrets.secret import Secret
 
 # The root key may be offline, and the issuing CA stands for it. Runners check their own keys.
 NOT_RECORDED = {TLS_ROOT, *(secret.name for secret in RUNNER_SECRETS)}
-STEP_ORDER = {"use": 0, "drop": 1, None: 2, "accept": 3}  # the number of a value changes at the step "use"
+# The number of a value changes at the step "use". For the nodes, the step "drop" is the same as the end.
+STEP_ORDER = {"use": 0, "drop": 2, None: 2, "accept": 3}
 FOREIGN = "the nodes were set up with other secrets"
 
 
@@ -25,7 +26,7 @@ class Version(TypedDict):
     Attributes:
         mark: The mark of its value.
         made: When `cluster` generated the value, or "" if the user entered it.
-        position: The number of the value and the order of the rotation's step. It grows with each step.
+        position: The number of the value and the order of the rotation's step. It never decreases.
         former: The marks of values that the nodes had before.
     """
 

@@ -53,7 +53,7 @@ SECRETS = (
         lambda topology: [f"{CLIENT_KEY}.{node}" for node in clients(topology)],
         stages=(NAME,),
         why_not_rotatable=ONE_KEY,
-        leak_hint="delete it from secrets.yml, run `cluster up`, and reboot the node",
+        leak_hint="delete it from secrets.yml, run `cluster secrets accept` and `up`, and reboot the node",
     ),
     *(
         SecretDeclaration(
@@ -63,7 +63,7 @@ SECRETS = (
             lambda topology, name=name: [f"{name}.{it}" for it in accounts(topology)],  # type: ignore[misc]
             stages=(NAME,),
             why_not_rotatable="the account's clients need the new key at the same time",
-            leak_hint="delete it from secrets.yml, run `cluster up`, and give the clients the new value",
+            leak_hint="delete it from secrets.yml, run `cluster secrets accept` and `up`, and update the clients",
         )
         for name, purpose, generate in (
             (ACCESS_KEY, "access key ID", lambda: secrets.token_hex(16).upper()),

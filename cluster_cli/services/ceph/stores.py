@@ -23,7 +23,8 @@ def stores(topology: Topology) -> Iterator[DataStore | Unsaved]:
     for name, image in ceph.images.items():
         place = (*SECTION, "images", name)
         if image.mount:
-            yield mounted_store(name, (*place, "mount"), image.mount.node, image.mount.path, image.mount)
+            store = mounted_store(name, (*place, "mount"), image.mount.node, image.mount.path, image.mount)
+            yield store.model_copy(update={"kept_on": ceph.kept_on})
         elif name not in image_users(topology):
             yield Unsaved(name, "image", place, NOT_MOUNTED)
     yield from buckets(topology, ceph, ceph.s3) if ceph.s3 else ()
@@ -41,6 +42,7 @@ def shares(topology: Topology) -> Iterator[Directory | Unsaved]:
             place=("shares", name),
             backup=share.backup,
             nodes=share.mount.nodes,
+            kept_on=topology.ceph.kept_on if topology.ceph else None,
             paths=(share.mount.path,),
             snapshot=DirectorySnapshot(
                 create=f"{SHARE_PROGRAM} snapshot {name}",
@@ -65,6 +67,7 @@ def buckets(topology: Topology, ceph: Ceph, gateway: Gateway) -> Iterator[Object
                 place=place,
                 backup=account.backup,
                 nodes=gateway.nodes,
+                kept_on=ceph.kept_on,
                 program="ceph.objects",
                 arguments=(name, bucket) if bucket else (name, *(f"--except={it}" for it in sorted(repositories))),
             )

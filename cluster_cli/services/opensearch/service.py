@@ -155,7 +155,7 @@ def secret(name: str, purpose: str) -> SecretDeclaration:
         lambda topology: [name] if log_search(topology) else [],
         stages=(NAME, "logs"),
         why_not_rotatable="the proxy of OpenSearch accepts only one password for each user",
-        leak_hint="delete it from secrets.yml, and run `cluster up --full`; no logs are lost meanwhile",
+        leak_hint="delete it from secrets.yml, and run `cluster secrets accept` and `up --full`; no logs are lost",
     )
 
 

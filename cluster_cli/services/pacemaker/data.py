@@ -19,12 +19,14 @@ def stores(topology: Topology) -> Iterator[Directory | Unsaved]:
         return
     for name, group in pacemaker.groups.items():
         if disk := group.filesystem:
+            remote = topology.san if disk.lun else topology.ceph if disk.rbd else None
             yield Directory(
                 name=name,
                 kind=FILESYSTEM,
                 place=("pacemaker", "groups", name, "filesystem"),
                 backup=disk.backup,
                 nodes=pacemaker.nodes_of(group),
+                kept_on=remote.kept_on if remote else None,
                 paths=(disk.directory,),
                 group=name if name in pacemaker.moving_groups else "",
             )

@@ -19,7 +19,8 @@ def stores(topology: Topology) -> Iterator[Directory | Unsaved]:
     for name, lun in san.luns.items() if san else ():
         place = ("san", "luns", name)
         if lun.mount:
-            yield mounted_store(name, (*place, "mount"), lun.mount.node, lun.mount.directory, lun.mount)
+            store = mounted_store(name, (*place, "mount"), lun.mount.node, lun.mount.directory, lun.mount)
+            yield store.model_copy(update={"kept_on": san and san.kept_on})
         elif san and not owners_of(topology, san, name):
             yield Unsaved(name, "LUN", place, "no node or group mounts it")
 

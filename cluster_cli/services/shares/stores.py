@@ -18,13 +18,15 @@ def stores(topology: Topology) -> Iterator[Directory | Unsaved]:
         if not nodes:
             yield Unsaved(name, "share", ("shares", name), "only backup nodes could read it")
             continue
-        has_two_sites = share_pair_of(topology, name) is not None
+        pair = share_pair_of(topology, name)
+        has_two_sites = pair is not None
         yield Directory(
             name=name,
             kind="share",
             place=("shares", name),
             backup=share.backup,
             nodes=nodes,
+            kept_on=(pair.data_nodes if pair else share.nodes,),
             paths=(path,),
             exclude=(f"{path}/{SITE_FILES}",) if has_two_sites else (),
             restore_warning=ONLY_ACTIVE if has_two_sites else "",

@@ -92,7 +92,7 @@ SPARK = Service(
             lambda topology: [SECRET] if topology.spark else [],
             stages=(NAME,),
             why_not_rotatable="Spark accepts only one secret, so running jobs would be cut off",
-            leak_hint="end all jobs, delete it from secrets.yml, and run `cluster up`",
+            leak_hint="end all jobs, delete it from secrets.yml, and run `cluster secrets accept` and `up`",
         ),
     ),
     alerts=alerts,

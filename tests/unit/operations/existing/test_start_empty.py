@@ -6,11 +6,14 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.paths import ClusterPaths
+from cluster_cli.contract.stores import Directory, Objects
 from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.operations.existing import start_empty
 from cluster_cli.operations.existing.empty_stores import Machines, empty_stores, probe_arguments
-from cluster_cli.render.load import parse
+from cluster_cli.render.load import load, parse
 from cluster_cli.render.workspace import Workspace
+from cluster_cli.services import SERVICES
+from tests.paths import ROOT
 
 TOPOLOGY = parse("""
 name: shop
@@ -105,3 +108,17 @@ def test_a_replacement_covers_only_what_the_replaced_nodes_alone_had(lost):
 def test_an_unknown_name_is_refused():
     with pytest.raises(ClusterError, match='no database or store "mian"'):
         start_empty.expand_names(TOPOLOGY, ["mian"])
+
+
+@pytest.mark.parametrize("example", ["shares", "ceph", "san"])
+def test_a_store_is_lost_with_the_nodes_that_keep_it_and_not_with_those_that_read_it(example):
+    topology = load(ROOT / f"tests/golden/inventories/{example}.yml")
+    keepers = {
+        *(topology.ceph.osds + topology.ceph.monitors if topology.ceph else ()),
+        *((topology.san.target.node,) if topology.san else ()),
+        *(node for share in topology.shares.values() for node in share.nodes or ()),
+    }
+    stores = [it for service in SERVICES for it in service.stores(topology) if isinstance(it, Directory | Objects)]
+    assert stores
+    for store in stores:
+        assert {node for nodes in store.kept_on or [store.nodes] for node in nodes} <= keepers, store.name

@@ -60,7 +60,7 @@ def test_a_rotation_only_goes_forward():
     states = rotation("second", 1)
     for in_file, file in enumerate(states):
         for on_node, applied in enumerate(states):
-            assert bool(problems(file, applied)) == (in_file < on_node), (in_file, on_node)
+            assert bool(problems(file, applied)) == (in_file < min(on_node, 3)), (in_file, on_node)
 
 
 def test_two_copies_that_were_rotated_separately_refuse_each_other():
