@@ -33,6 +33,7 @@ from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_command
 from cluster_cli.topology.addresses import lab_subnet
+from cluster_cli.topology.model import Topology
 
 SCHEMA_VERSION = 1
 OLD_BUNDLE, NEW_BUNDLE = "twin-old.tar", "twin-new.tar"
@@ -108,12 +109,12 @@ def rehearse(request: Rehearsal) -> dict[str, Any]:
         unpack(old_files, folder, replacing=new_files)
         before = twin.write(old, OLD_BUNDLE)
         supply_old(before, folder)
-        is_reproduced = differs(old_files, new_files, path.read_text(encoding="utf-8"), new_text, designs)
+        is_reproduced = differs(before.topology, after.topology) or has_new_files(old_files, new_files, designs)
 
         new_values, old_values = twin.originals
         untried = sorted(untried_fields(old_values, new_values, twin.omitted))
         untried += untried_files(old_files, new_files, twin.omitted)
-        if not (is_reproduced or untried) and old_values != new_values:
+        if not (is_reproduced or untried) and old_values != new_values and differs(old, workspace.topology):
             untried = ["the topology"]
 
         tell(f"building the twin with the topology that {name} last got")
@@ -172,11 +173,15 @@ def supply_old(before: Workspace, folder: Path) -> None:
         (folder / OLD_BUNDLE).hardlink_to(folder / NEW_BUNDLE)
 
 
-def differs(old_files: Contents, new_files: Contents, old_text: str, new_text: str, designs: set[str]) -> bool:
-    """Return whether the twin sees any of the change: in its topology, or in a file that is no topology."""
+def differs(old: Topology, new: Topology) -> bool:
+    """Return whether two topologies differ in more than their bundles."""
+    return old.model_dump(exclude={"system": {"bundle"}}) != new.model_dump(exclude={"system": {"bundle"}})
+
+
+def has_new_files(old_files: Contents, new_files: Contents, designs: set[str]) -> bool:
+    """Return whether a file has changed that is no topology."""
     changed = {name for name in {*old_files, *new_files} if old_files.get(name) != new_files.get(name)}
-    is_topology_changed = old_text.replace(OLD_BUNDLE, NEW_BUNDLE) != new_text
-    return is_topology_changed or bool(changed - {FILE_NAME, DIGESTS, *designs})
+    return bool(changed - {FILE_NAME, DIGESTS, *designs})
 
 
 def first_line(summary: RunSummary) -> str:
