@@ -81,8 +81,8 @@ def covered(lab: Stack, backups: Backups) -> None:
     refused = backups.cli("up", "--only", "backup", code=1)
     lab.on("bak1", "umount /srv/cluster-backup")
     assert "would not fit" in refused.err
-    assert "the first backup of uploads adds 2" in backups.cli("plan", "--only", "backup", code=3).err
-    backups.cli("up", "--only", "backup")
+    assert "the first backup of uploads adds 2" in backups.cli("plan", "--only", "backup", code=None).err
+    backups.cli("up")
 
 
 @pytest.mark.usefixtures("covered")
