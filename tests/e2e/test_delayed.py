@@ -159,10 +159,28 @@ def test_changing_the_delay_restarts_no_server(shop: Shop) -> None:
     assert before == {node: shop.invocation_id(node) for node in NODES}
 
 
+def test_the_delay_survives_a_restart_without_the_primary_and_a_failover(shop: Shop) -> None:
+    shop.write("orphaned")
+    old = shop.stack.status()["databases"]["main"]["primary"]
+    shop.stack.lab.kill(old)
+    shop.stack.on(DELAYED, f"systemctl restart {shop.engine}", 120)
+    assert not shop.has_schema(DELAYED, "orphaned")
+    shop.run("failover", "main", "--yes")
+    assert shop.stack.status()["databases"]["main"]["primary"] not in (old, DELAYED)
+    shop.check_delayed("orphaned")
+    shop.stack.lab.start(old)
+    wait_for(f"{old} to be reachable", lambda: shop.stack.status()["nodes"][old]["reachable"], 60)
+    shop.run("rejoin", old, "--yes")
+    shop.check_healthy()
+
+
 def test_a_delayed_replica_is_promoted_last_and_applies_all_received_changes(shop: Shop) -> None:
     shop.write("fourth")
     for node in ("db1", "db2"):
         shop.stack.lab.kill(node)
+    for _ in range(2):  # no other node can send the received changes again
+        shop.stack.on(DELAYED, f"systemctl restart {shop.engine}", 120)
+    assert not shop.has_schema(DELAYED, "fourth")
     shop.run("failover", "main", "--accept-loss", "--yes")
     assert shop.has_schema(DELAYED, "third")
     assert shop.has_schema(DELAYED, "fourth")

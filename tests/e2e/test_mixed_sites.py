@@ -68,7 +68,7 @@ def test_running_databases_get_second_sites_and_move_alone_or_together(lab):
 
 
 def test_the_second_sites_can_be_removed(lab):
-    apply(lab, TOPOLOGY, "--no-verify")
+    apply(lab, TOPOLOGY, "--no-verify", "--accept-loss", "databases")
     for node in ("west1", "west2", "east3", "east4"):
         lab.on(node, "systemctl disable --now mariadb cluster-doorbell")
     apply(lab, TOPOLOGY)

@@ -243,6 +243,30 @@ def test_a_standby_that_cannot_continue_gets_a_new_copy(shop: Shop) -> None:
     assert shop.stack.on(STANDBY, "ls -d /var/lib/cluster-standby/main/before-*")
 
 
+def test_a_standby_stops_after_its_galera_group_has_crashed(shop: Shop) -> None:
+    for action in (shop.stack.lab.kill, shop.stack.lab.start):
+        for node in (*MEMBERS["main"], STANDBY):  # the standby is also the arbiter
+            action(node)
+    wait_for(
+        "the status to report that the standby has diverged",
+        lambda: "has diverged" in " ".join(shop.stack.status()["problems"]),
+        300,
+    )
+    assert shop.standby_state("main")["sql"] == "No"
+    shop.run("rejoin", STANDBY, "main", "--yes")
+    shop.sql("g1", "CREATE SCHEMA recovered")
+    shop.wait_for_schema("recovered")
+    shop.stack.settle(120)
+
+
+def test_galera_refuses_a_table_that_it_cannot_replicate(shop: Shop) -> None:
+    create = "mariadb --no-defaults --skip-ssl -e 'CREATE TABLE shop.visits (n INT) ENGINE=MyISAM' 2>&1 || true"
+    assert "Galera replication not supported" in shop.stack.on("g1", create)
+    shop.sql("g1", "CREATE TABLE shop.keyless (n INT); INSERT INTO shop.keyless VALUES (1), (1), (2)")
+    shop.sql("g1", "DELETE FROM shop.keyless WHERE n = 1 LIMIT 1")
+    assert shop.sql("g2", "SET wsrep_sync_wait = 1; SELECT n FROM shop.keyless ORDER BY n").split() == ["1", "2"]
+
+
 def test_a_working_node_is_not_replaced(shop: Shop) -> None:
     before = (shop.stack.folder / "topology.yml").read_text()
     assert "rep1 accepts writes" in shop.refused("db", "replace", "rep1", "--yes")

@@ -9,7 +9,7 @@ from cluster_cli.topology.databases import Database
 from cluster_cli.topology.model import Topology
 
 NEW_DATABASE = "add a new database on other nodes, and load a dump into it"
-# Server variables that say where the files of tables are, or how they are named and read.
+# Server variables that say where the files of tables are, or how they are named.
 FILE_VARIABLES = (
     "aria_log_dir_path",
     "ignore_db_dirs",
@@ -17,7 +17,6 @@ FILE_VARIABLES = (
     "innodb_data_home_dir",
     "innodb_directories",
     "innodb_log_group_home_dir",
-    "innodb_page_size",
     "innodb_undo_directory",
     "lower_case_table_names",
 )
