@@ -1,11 +1,7 @@
 """The release f0f4b4e creates a cluster. The current code takes it over while clients write, and loses nothing."""
 
-import threading
 import time
-from contextlib import closing, suppress
-from itertools import count
 
-import pymysql
 import pytest
 import yaml
 
@@ -15,9 +11,10 @@ from .conftest import Stack, remove_earlier_labs, remove_lab
 from .support import machines
 from .support.cache_writers import Writers
 from .support.client import Load
-from .support.command import CLUSTER, cluster
+from .support.command import cluster
 from .support.data_tier import only_in_drills
 from .support.releases import install_release
+from .support.takeover import WRITE_FILES, Rows, run
 
 pytestmark = only_in_drills
 
@@ -60,11 +57,6 @@ caches:
   pages: {engine: memcached, nodes: [n1]}
 coordination: {locks: {nodes: [n1, n2, n3]}}
 """
-# Writes one file after another, and lists on the local disk those that the share acknowledged.
-WRITE_FILES = (
-    "systemd-run -q --unit=writer sh -c 'for n in `seq 9999`; do sleep 0.5; "
-    "echo $$n | dd of=/srv/uploads/$$n conv=fsync status=none && echo $$n >>/var/tmp/written; done'"
-)
 EXPORT_IDS = "grep -rhi export_id /etc/ganesha /etc/cluster --include='*.conf' | tr -d ' '"
 
 
@@ -83,44 +75,6 @@ def old(release, tmp_path):
         remove_lab(tmp_path)
 
 
-def run(folder, command, program=CLUSTER):
-    """Run a command that must succeed."""
-    done = cluster(*command.split(), "-C", folder, program=program, timeout=1800)
-    assert done.code == 0, done
-    return done
-
-
-class Rows:
-    """Inserts one row after another while the `with` block runs."""
-
-    def __init__(self, password, authority):
-        self.login = {"user": "shop", "password": password, "ssl_ca": authority, "ssl_verify_cert": True}
-        self.acknowledged, self.stopping, self.thread = set(), threading.Event(), threading.Thread(target=self.run)
-
-    def execute(self, statement):
-        connection = pymysql.connect(host=ADDRESS, database="shop", autocommit=True, read_timeout=20, **self.login)
-        with closing(connection), connection.cursor() as cursor:
-            cursor.execute(statement)
-            return {row[0] for row in cursor}
-
-    def run(self):
-        for number in count():
-            if self.stopping.wait(0.2):
-                return
-            with suppress(pymysql.MySQLError):
-                self.execute(f"INSERT INTO orders VALUES ({number})")
-                self.acknowledged.add(number)
-
-    def __enter__(self):
-        self.execute("CREATE TABLE orders (id INT PRIMARY KEY)")
-        self.thread.start()
-        return self
-
-    def __exit__(self, *_):
-        self.stopping.set()
-        self.thread.join()
-
-
 def test_a_lab_is_taken_over_while_clients_write(old, release, tmp_path):
     folder, authority = old.folder, tmp_path / "root.pem"
     commands = ("secrets show database_main.shop", "secrets show cache_sessions.shop", "certs authority")
@@ -129,7 +83,7 @@ def test_a_lab_is_taken_over_while_clients_write(old, release, tmp_path):
     export_ids = old.on("db1", EXPORT_IDS)
     old.on("lb1", WRITE_FILES)
     with (
-        Rows(stored[0].strip(), authority) as rows,
+        Rows(ADDRESS, stored[0].strip(), authority) as rows,
         Writers(ADDRESS, 6379, Login(str(authority), "shop", [stored[1].strip()]), pause=1) as keys,
     ):
         run(folder, "backup run", release)

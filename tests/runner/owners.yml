@@ -101,6 +101,7 @@ e2e/repositories: [cluster_cli/*/repositor*.py, roles/base/*/repositor*]
 e2e/runners: [cluster_cli/*/runners*, cluster_cli/commands/on_runner.py, cluster_cli/commands/runner_job.py]
 e2e/san: [san, san_target, mounts, cluster_cli/*/pacemaker/fenc*]
 e2e/second_release: *takeover
+e2e/third_release: *takeover
 e2e/server_systems: [cluster_cli/platforms/*, tests/server_files.py]
 e2e/share_sites: [shares, cluster_node/sites/shares/*]
 e2e/shares: [shares, glusterfs, nfs_ganesha, share_mounts]
