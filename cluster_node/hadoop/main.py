@@ -23,6 +23,7 @@ from cluster_node.base.steps import run_step
 from cluster_node.base.waiting import wait_for
 from cluster_node.hadoop import state
 from cluster_node.hadoop.pages import (
+    HDFS,
     SETTINGS,
     Page,
     Settings,
@@ -33,7 +34,6 @@ from cluster_node.hadoop.pages import (
     web_hdfs,
 )
 
-HDFS = "/usr/local/bin/hdfs"
 SHARED_FOLDERS = ("/tmp", "/user")  # noqa: S108 (in HDFS)
 RETRY_SECONDS, ELECTION_SECONDS, STALLED_SECONDS = 1, 180, 600
 
@@ -51,16 +51,6 @@ def journal_works(settings: Settings) -> bool:
     return found == "up"
 
 
-def datanode_works(settings: Settings) -> bool:
-    """Return whether the DataNode has reported its blocks to each NameNode that runs."""
-    info = read_bean(settings["address"], "datanode", "DataNodeInfo")
-    actors = [row for row in json.loads(info.get("BPServiceActorInfo") or "[]") if row["ActorState"] == "RUNNING"]
-    has_blocks = any(row["numBlocks"] for row in json.loads(info.get("VolumeInfo") or "{}").values())
-    reported = sum(row["maxBlockReportSize"] != "0" or not has_blocks for row in actors)
-    running = sum(bool(ha_state(address, "namenode")) for address in settings["nodes"]["namenode"].values())
-    return bool(reported >= max(1, running))
-
-
 def nodemanager_works(settings: Settings) -> bool:
     """Return whether the NodeManager answers, and the active ResourceManager gives it work."""
     manager = active_address(settings, "resourcemanager")
@@ -71,7 +61,7 @@ def nodemanager_works(settings: Settings) -> bool:
 CHECKS: dict[str, Callable[[Settings], object]] = {
     "journalnode": journal_works,
     "namenode": lambda it: read_page(it["address"], "namenode", "/startupProgress"),
-    "datanode": datanode_works,
+    "datanode": state.datanode_works,
     "resourcemanager": lambda it: (
         ha_state(it["address"], "resourcemanager") and active_address(it, "resourcemanager")
     ),

@@ -9,7 +9,7 @@ from typing import Any
 
 Settings = Mapping[str, Any]
 Page = dict[str, Any]
-SETTINGS = "/etc/cluster/hadoop/settings.json"
+SETTINGS, HDFS = "/etc/cluster/hadoop/settings.json", "/usr/local/bin/hdfs"
 PAGE_PORTS = {
     "namenode": 9870,
     "journalnode": 8480,

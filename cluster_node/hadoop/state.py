@@ -43,6 +43,16 @@ def journal_state(settings: Settings) -> str | None:
     return "behind" if is_listed and (not has_written or "re-sync" in rest.partition(",")[0]) else "up"
 
 
+def datanode_works(settings: Settings) -> bool:
+    """Return whether the DataNode has reported its blocks to each NameNode that runs."""
+    info = read_bean(settings["address"], "datanode", "DataNodeInfo")
+    actors = [row for row in json.loads(info.get("BPServiceActorInfo") or "[]") if row["ActorState"] == "RUNNING"]
+    has_blocks = any(row["numBlocks"] for row in json.loads(info.get("VolumeInfo") or "{}").values())
+    reported = sum(row["maxBlockReportSize"] != "0" or not has_blocks for row in actors)
+    running = sum(bool(ha_state(address, "namenode")) for address in settings["nodes"]["namenode"].values())
+    return bool(reported >= max(1, running))
+
+
 def datanodes(settings: Settings, namenode: str) -> dict[str, str | None]:
     """Return the state of each DataNode, as a NameNode sees it."""
     info = read_bean(namenode, "namenode", "NameNodeInfo")

@@ -29,6 +29,14 @@
     {{ ([__hadoop_metadata] if hadoop_servers | intersect(['namenode', 'journalnode']) else [])
        + (hadoop_directories if 'datanode' in hadoop_servers else []) }}
 
+- name: Copy the blocks of former directories
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'hadoop.blocks') }}"
+    arguments: "{{ ['look' if ansible_check_mode else 'copy'] + hadoop_directories }}"
+    output_as_report: true
+  register: __hadoop_move
+  when: "'datanode' in hadoop_servers"
+
 - name: Write the configuration, the units and the programs
   cluster.core.managed_files:
     files: >-

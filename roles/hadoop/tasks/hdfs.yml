@@ -1,4 +1,13 @@
 ---
+# A NameNode that restarts waits for the blocks, so this comes first.
+- name: Switch the DataNodes to their new directories, one at a time
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'hadoop.blocks') }}"
+    arguments: "{{ ['switch'] + hadoop_directories }}"
+  changed_when: true # it runs only during a move
+  throttle: 1
+  when: __hadoop_move is changed and not ansible_check_mode
+
 - name: Run the JournalNode
   cluster.core.service_config:
     service: cluster-hadoop-journalnode
@@ -74,6 +83,7 @@
     restart_config: "{{ __hadoop_hdfs_files + [__hadoop_units ~ 'datanode.service'] }}"
     reload: false
     healthy: "{{ __hadoop_command }} healthy datanode"
+    roll_back: "{{ __hadoop_move is not changed }}" # the former directories are empty now
     timeout: "{{ __hadoop_seconds }}"
   when: "'datanode' in hadoop_servers"
 
