@@ -4,6 +4,7 @@ from typing import Annotated
 
 from pydantic import Field, PlainSerializer, StrictBool, StrictFloat, StrictInt
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import (
     MINUTE,
@@ -32,6 +33,13 @@ BlockFolder = Annotated[
     str,
     TextFormat(r"(/[A-Za-z0-9_][A-Za-z0-9_.-]*){2,}", "a directory", "an absolute path, such as /srv/disk1/hdfs"),
     Field(json_schema_extra={"examples": ["/srv/disk1/hdfs"]}),
+]
+HdfsPath = Annotated[
+    str,
+    TextFormat(
+        r"/|(/[^/:*?\x00-\x1f\x7f]+)+", "a path in HDFS", "an absolute path without wildcards, such as /tmp"
+    ),
+    Field(json_schema_extra={"examples": ["/scratch"]}),
 ]
 PropertyName = Annotated[
     str,
@@ -93,8 +101,9 @@ class Hadoop(Model):
     settings: dict[PropertyName, StrictBool | StrictInt | StrictFloat | PropertyText] = Field(
         default={}, description="Your own properties. The beginning of a name decides which file gets it."
     )
-    backup: bool = Field(
-        default=False, description="Whether the backup nodes store the metadata, and test it. Blocks are left out."
+    backup: BackupChoice = None
+    backup_exclude: tuple[HdfsPath, ...] = Field(
+        default=(), description="Paths in HDFS whose content is not backed up. With `/`, only the metadata is."
     )
 
     @property

@@ -115,19 +115,6 @@ def check_settings(_: Topology, hadoop: Hadoop) -> Iterator[Problem]:
             yield Problem((*SECTION, "settings", name), message, "remove it")
 
 
-def check_backup(topology: Topology, hadoop: Hadoop) -> Iterator[Problem]:
-    """Report metadata that cannot be backed up."""
-    if not hadoop.backup:
-        return
-    path = (*SECTION, "backup")
-    if not topology.backup:
-        yield Problem(path, "there is no backup node for the metadata", "add a section `backup` with `nodes`")
-    if NAME in (*topology.databases, *topology.caches, *topology.coordination):
-        yield Problem(
-            path, f"another service is named `{NAME}`, so `cluster restore` would be ambiguous", "rename it"
-        )
-
-
 def rules(topology: Topology) -> Iterator[Problem]:
     """Report all problems of the section."""
     checks = (
@@ -137,7 +124,6 @@ def rules(topology: Topology) -> Iterator[Problem]:
         check_source,
         check_resources,
         check_settings,
-        check_backup,
     )
     for check in checks:
         yield from check(topology, topology.hadoop) if topology.hadoop else ()

@@ -5,17 +5,17 @@ from collections.abc import Iterator
 from cluster_cli.contract.declarations import RestartableUnit, SystemAccount
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.services.hadoop.alerts import METRIC, alerts
+from cluster_cli.services.hadoop.holdings import holdings
 from cluster_cli.services.hadoop.members import drills, members
 from cluster_cli.services.hadoop.network import NAME, SECTION, TITLES, client_nodes, listeners, trusted_nodes, unit
 from cluster_cli.services.hadoop.precheck import PRECHECK
 from cluster_cli.services.hadoop.rules import rules
 from cluster_cli.services.hadoop.status import ASKED, STATUS
+from cluster_cli.services.hadoop.stores import stores
 from cluster_cli.services.hadoop.variables import node_vars, servers_of, shared_vars
 from cluster_cli.topology.hadoop import DATA
 from cluster_cli.topology.model import Topology
-from cluster_node.hadoop.storage import METADATA
 
 METRICS_UNIT, METRICS_FILE = unit("metrics"), "/run/cluster-hadoop-metrics/hadoop.prom"
 OTHER_UNITS = (  # of Apache Bigtop's packages
@@ -29,7 +29,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     topology, hadoop = cluster.topology, cluster.topology.hadoop
     if not hadoop:
         return
-    testers = topology.backup.nodes if hadoop.backup and topology.backup else ()
+    testers = topology.backup.nodes if hadoop.backup is not False and topology.backup else ()
     if node in (*trusted_nodes(topology, hadoop), *testers):
         servers = servers_of(topology, hadoop, node)
         reports = bool(topology.monitoring and {*servers} & {*ASKED})
@@ -53,22 +53,6 @@ def accounts(topology: Topology) -> Iterator[SystemAccount]:
     """Yield the accounts of HDFS, of jobs, and of the ResourceManagers."""
     if topology.hadoop:
         yield from (SystemAccount(name, NAME) for name in ("hdfs", "yarn", "yarn-manager"))
-
-
-def snapshots(topology: Topology) -> Iterator[Snapshots]:
-    """Yield the snapshots of the metadata: the last image, and the journal since then."""
-    if (hadoop := topology.hadoop) and hadoop.backup:
-        yield Snapshots(
-            name=NAME,
-            place=SECTION,
-            nodes=tuple(dict.fromkeys((*hadoop.journalnodes, *hadoop.namenodes))),
-            paths=(str(METADATA),),
-            program="hadoop.snapshots",
-            units=tuple(map(unit, ("zkfc", "namenode", "journalnode"))),
-            restore_warning="all names in HDFS go back to the time of the backup; the blocks of later files are "
-            "deleted, and files that were deleted since have no content",
-            restore_note="run `cluster status`. If HDFS stays in safe mode, read docs/how-to/hadoop.md",
-        )
 
 
 def state_line(server: str) -> Line:
@@ -112,7 +96,8 @@ HADOOP = Service(
     listeners=listeners,
     alerts=alerts,
     restartable_units=restartable_units,
-    stores=snapshots,
+    stores=stores,
+    holdings=holdings,
     drills=drills,
     status=(STATUS,),
     picture=picture,
@@ -120,6 +105,7 @@ HADOOP = Service(
     needs=("certificates", "coordination"),
     accounts=accounts,
     data_folders={DATA: "the metadata and blocks of HDFS"},
+    backed_up=(DATA,),
     data_advice={"hadoop": "To move its files, set up the new cluster on other machines, and use `hadoop distcp`"},
     stop_if_removed=(
         METRICS_UNIT,

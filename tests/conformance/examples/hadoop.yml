@@ -26,7 +26,6 @@ hadoop:
   replication: 2
   namenode_memory: 256m
   server_memory: 256m
-  backup: true
 
 backup: {nodes: [n4]}
 monitoring: {nodes: [n4], interval: 5s}
