@@ -12,14 +12,18 @@ from cluster_cli.topology.fields import (
     AnySubnet,
     ConfigLines,
     DurationRange,
+    HostName,
     Name,
     NodeName,
     Port,
     PublicKey,
+    SecretName,
     TextFormat,
     duration_text,
 )
+from cluster_cli.topology.monitoring import MailAddress
 
+STATE_FOLDER = "slurm-state"  # in the share `state`
 Timeout = Annotated[int, DurationRange("5s", "1h"), PlainSerializer(duration_text)]
 JobTime = Annotated[int, DurationRange("1m", "365d"), PlainSerializer(duration_text)]
 Login = Annotated[
@@ -54,6 +58,17 @@ class Rest(Model):
     port: Port = Field(default=6821, description="Port of the API at the load balancer.")
 
 
+class Mail(Model):
+    """The mail server for jobs with `--mail-type`."""
+
+    sender: MailAddress = Field(description="Address of the sender. A recipient without a domain gets its domain.")
+    server: HostName = Field(description="Mail server.")
+    port: Port = Field(default=587, description="Submission port of the mail server (RFC 6409).")
+    user: Line | None = Field(default=None, description="User name with which to log in to the mail server.")
+    password: SecretName | None = Field(default=None, description="Name of the secret with the user's password.")
+    tls: bool = Field(default=True, description="Whether TLS is required.")
+
+
 class SlurmUser(Model):
     """An account that exists on all nodes of Slurm."""
 
@@ -82,6 +97,9 @@ class Slurm(Model):
     )
     accounting: Accounting = Field(description="Where Slurm records its jobs.")
     rest: Rest | None = Field(default=None, description="The REST API. Default: none.")
+    mail: Mail | None = Field(
+        default=None, description="How jobs send mail. Default: a job with `--mail-type` is refused."
+    )
     users: dict[Login, SlurmUser] = Field(
         default={}, description="Users by name. A removed user is locked, and their files are kept."
     )
@@ -108,6 +126,10 @@ class Slurm(Model):
     mpi_config: ConfigLines | None = Field(
         default=None, description="The same for Open MPI's openmpi-mca-params.conf."
     )
+
+    def unsaved_paths(self, share: str, mount: str) -> tuple[str, ...]:
+        """Return what backups and restores of a share leave alone. An old queue would run its jobs again."""
+        return (f"{mount}/{STATE_FOLDER}",) if share == self.state else ()
 
     @property
     def compute_nodes(self) -> tuple[str, ...]:

@@ -1,10 +1,14 @@
-"""Report what this machine has of any Slurm. The argument is the IDs of the users that it is to get, as JSON."""
+"""Report what this machine has of any Slurm.
+
+The arguments are JSON: the IDs of the users that it is to get, and the nodes of each partition.
+"""
 
 import grp
 import json
 import os
 import pwd
 import re
+import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import suppress
@@ -35,15 +39,41 @@ def runs_jobs() -> bool:
     return False
 
 
+def ask(*args: str) -> list[list[str]]:
+    """Return the words of each line that a command of Slurm prints. Raises OSError or SubprocessError."""
+    done = subprocess.run([*args, "--all", "--noheader"], capture_output=True, text=True, timeout=40, check=True)
+    return [line.split() for line in done.stdout.splitlines()]
+
+
+def endangered_jobs(config: str, wanted: dict[str, list[str]]) -> dict[str, object]:
+    """Return the ID and user of the jobs that each partition would lose; None if the controller does not say."""
+    jobs: dict[str, object] = {}
+    try:
+        members = ask("sinfo", "--Node", "--format=%R %N")
+    except (OSError, subprocess.SubprocessError):
+        return {name: None for name in re.findall(r"(?m)^PartitionName=(\S+)", config) if name not in wanted}
+    for name in re.findall(r"(?m)^PartitionName=(\S+)", config):
+        leaving = {node for partition, node in members if partition == name} - {*wanted.get(name, ())}
+        if name not in wanted or leaving:
+            only = [f"--nodelist={','.join(sorted(leaving))}"] if name in wanted else []
+            try:
+                jobs[name] = ask("squeue", f"--partition={name}", *only, "--format=%i %u")
+            except (OSError, subprocess.SubprocessError):
+                jobs[name] = None
+    return jobs
+
+
 def main() -> None:
     """Print the report as JSON."""
     texts = {path: Path(path).read_text(errors="replace") for path in CONFIGS if os.path.exists(path)}
     own = "".join(text for text in texts.values() if text.startswith(OWN_MARK))
     controls = os.path.lexists("/run/systemd/units/invocation:slurmctld.service")
+    partitions, is_controller = json.loads(sys.argv[2]), os.path.exists("/etc/slurm/slurmdbd.conf")
     report = {
         "foreign": next((path for path, text in texts.items() if not text.startswith(OWN_MARK)), ""),
         "conflicts": list(conflicts(json.loads(sys.argv[1]))),
         "state": "".join(re.findall(r"(?m)^StateSaveLocation=(.*)$", own)) if controls else "",
         "runs_jobs": bool(own) and runs_jobs(),
+        "jobs": endangered_jobs(own, partitions) if partitions and own and is_controller else {},
     }
     print(json.dumps(report))

@@ -9,6 +9,8 @@ keep NODE...    delete all other compute nodes from the controller
 register        give the controller this node's hardware and partitions, and then do as `health` does
 health          drain this node if it is sick, and return it if it is well
 jobs            print the jobs for which a drain of this node waits
+mail ARGS...    queue the mail of a job, with the arguments of mail(1)
+send-mail       send the queued mail
 hpl SIZE        run HPL on this node
 link NODE       measure MPI between this node and another
 """
@@ -18,7 +20,7 @@ from collections.abc import Callable
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.steps import run_step
-from cluster_node.slurm import bench, conversion, handover, health, registration, status
+from cluster_node.slurm import bench, conversion, handover, health, mail, registration, status
 from cluster_node.slurm.tools import COMPUTE_SETTINGS, SETTINGS, Row
 
 
@@ -48,6 +50,8 @@ def main() -> None:
         "register": register,
         "health": lambda: health.settle(read_json(COMPUTE_SETTINGS)),
         "jobs": lambda: registration.waiting_for(read_json(SETTINGS)["node"]),
+        "mail": mail.queue,
+        "send-mail": mail.send,
         "hpl": lambda size: bench.hpl(read_json(COMPUTE_SETTINGS), size),
         "link": lambda other: bench.link(read_json(COMPUTE_SETTINGS), other),
     }

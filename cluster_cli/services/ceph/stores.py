@@ -44,6 +44,7 @@ def shares(topology: Topology) -> Iterator[Directory | Unsaved]:
             nodes=share.mount.nodes,
             kept_on=topology.ceph.kept_on if topology.ceph else None,
             paths=(share.mount.path,),
+            exclude=topology.slurm.unsaved_paths(name, share.mount.path) if topology.slurm else (),
             snapshot=DirectorySnapshot(
                 create=f"{SHARE_PROGRAM} snapshot {name}",
                 remove=f"{SHARE_PROGRAM} release {name}",

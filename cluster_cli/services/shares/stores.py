@@ -20,6 +20,7 @@ def stores(topology: Topology) -> Iterator[Directory | Unsaved]:
             continue
         pair = share_pair_of(topology, name)
         has_two_sites = pair is not None
+        queue = topology.slurm.unsaved_paths(name, path) if topology.slurm else ()
         yield Directory(
             name=name,
             kind="share",
@@ -28,7 +29,7 @@ def stores(topology: Topology) -> Iterator[Directory | Unsaved]:
             nodes=nodes,
             kept_on=(pair.data_nodes if pair else share.nodes,),
             paths=(path,),
-            exclude=(f"{path}/{SITE_FILES}",) if has_two_sites else (),
+            exclude=(f"{path}/{SITE_FILES}", *queue) if has_two_sites else queue,
             restore_warning=ONLY_ACTIVE if has_two_sites else "",
             in_rebuild=share.second_site is None,
         )

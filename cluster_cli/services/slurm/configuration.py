@@ -7,8 +7,8 @@ from cluster_cli.topology.addresses import address_texts, traffic_subnet
 from cluster_cli.topology.fields import MINUTE, SECOND
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import short_names
-from cluster_cli.topology.slurm import Slurm
-from cluster_node.slurm.tools import FEATURE_PREFIX, HEALTH_PROGRAM, TOKEN_KEY
+from cluster_cli.topology.slurm import STATE_FOLDER, Slurm
+from cluster_node.slurm.tools import FEATURE_PREFIX, HEALTH_PROGRAM, MAIL_PROGRAM, TOKEN_KEY
 
 MAX_NODES = 4096
 # The user's lines cannot have these keys. A value is the field that sets the key.
@@ -42,6 +42,16 @@ def with_own_lines(settings: Mapping[str, object], own: str | None) -> list[str]
     return [*(f"{key}={value}" for key, value in settings.items() if key.lower() not in keys), *lines]
 
 
+def own_keys(slurm: Slurm) -> set[str]:
+    """Return the keys of the user's lines for slurm.conf."""
+    return set(map(key_of, (slurm.config or "").splitlines()))
+
+
+def refuses_mail(slurm: Slurm) -> bool:
+    """Return whether nothing can send the mail of jobs."""
+    return not slurm.mail and "mailprog" not in own_keys(slurm)
+
+
 def share_path(topology: Topology, share: str) -> str:
     """Return where a share is mounted."""
     mount = topology.shares[share].mount
@@ -51,7 +61,7 @@ def share_path(topology: Topology, share: str) -> str:
 
 def state_folder(topology: Topology, slurm: Slurm) -> str:
     """Return the directory with the controllers' state."""
-    return f"{share_path(topology, slurm.state)}/slurm-state"
+    return f"{share_path(topology, slurm.state)}/{STATE_FOLDER}"
 
 
 def host_name(topology: Topology, node: str) -> str:
@@ -81,7 +91,8 @@ def settings(topology: Topology, slurm: Slurm) -> dict[str, object]:
         "JobAcctGatherType": "jobacct_gather/cgroup",
         "MpiDefault": "pmix",
         "GresTypes": "gpu",
-        "MailProg": "/bin/true",
+        "MailProg": MAIL_PROGRAM,
+        **({"JobSubmitPlugins": "lua"} if refuses_mail(slurm) else {}),
         "HealthCheckProgram": HEALTH_PROGRAM,
         "HealthCheckInterval": slurm.health_interval // SECOND,
         "AccountingStorageType": "accounting_storage/slurmdbd",

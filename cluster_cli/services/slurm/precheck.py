@@ -1,19 +1,28 @@
 """Refuse a run that would take over another Slurm, lose its queue, end running jobs, or mix up users."""
 
 import json
+from collections.abc import Iterator
 
+from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.holdings import Loss
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
 from cluster_cli.services.slurm.configuration import state_folder
 from cluster_cli.topology.model import Topology
 
 UNCHANGED = "nothing was changed"
+SHOWN_JOBS = 10
 
 
 def arguments(topology: Topology, node: str) -> list[str]:
-    """Return the IDs of the users that the node is to have."""
-    users = topology.slurm.users if topology.slurm and node in topology.slurm.nodes else {}
-    return [json.dumps({name: user.uid for name, user in users.items()})]
+    """Return the IDs of the users that the node is to have, and for a controller, the partitions."""
+    slurm = topology.slurm
+    users = slurm.users if slurm and node in slurm.nodes else {}
+    partitions = slurm.partitions if slurm and node in slurm.controllers else {}
+    return [
+        json.dumps({name: user.uid for name, user in users.items()}),
+        json.dumps({name: row.nodes for name, row in partitions.items()}),
+    ]
 
 
 def check(topology: Topology, answers: NodeOutputs, _: ValidSecrets) -> None:
@@ -48,4 +57,26 @@ def check(topology: Topology, answers: NodeOutputs, _: ValidSecrets) -> None:
             )
 
 
-PRECHECK = Precheck("slurm.existing", arguments, check)
+def losses(topology: Topology, answers: NodeOutputs) -> Iterator[Loss]:
+    """Yield a loss for each partition that is removed or gets smaller under its jobs."""
+    known = {
+        name: jobs for answer in answers.values() for name, jobs in answer["jobs"].items() if jobs is not None
+    }
+    unknown = {name: None for answer in answers.values() for name in answer["jobs"]}
+    for name, jobs in (unknown | known).items():
+        path, stays = f"slurm.partitions.{name}", bool(topology.slurm and name in topology.slurm.partitions)
+        change = "loses nodes" if stays else "is removed or renamed"
+        if jobs is None:
+            yield Loss(path, f"{change}, and no controller says which jobs would end", "repair Slurm first")
+        elif jobs:
+            shown = ", ".join(f"{job} ({user})" for job, user in jobs[:SHOWN_JOBS])
+            more = f" and {len(jobs) - SHOWN_JOBS} more" if jobs[SHOWN_JOBS:] else ""
+            advice = (
+                "drain these nodes first, with `cluster node drain`"
+                if stays
+                else (f"run `scontrol update PartitionName={name} State=DRAIN`, and wait for its jobs")
+            )
+            yield Loss(path, f"{change}, which would end {count(len(jobs), 'job')}: {shown}{more}", advice)
+
+
+PRECHECK = Precheck("slurm.existing", arguments, check, losses)

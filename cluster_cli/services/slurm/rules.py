@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.services.slurm.configuration import RESERVED, key_of
+from cluster_cli.services.slurm.configuration import RESERVED, key_of, own_keys, refuses_mail
 from cluster_cli.services.slurm.network import NAME, SECTION
 from cluster_cli.topology.addresses import separate_addresses
 from cluster_cli.topology.base import DEFAULT_USER
@@ -85,7 +85,22 @@ def check_own_lines(_: Topology, slurm: Slurm) -> Iterator[Problem]:
             )
 
 
+def check_mail(_: Topology, slurm: Slurm) -> Iterator[Problem]:
+    """Report settings with which the mail of jobs would be dropped, or its password exposed."""
+    if refuses_mail(slurm) and "jobsubmitplugins" in own_keys(slurm):
+        message = "`JobSubmitPlugins` replaces the plugin that refuses --mail-type, so the mail would be lost"
+        yield Problem((*SECTION, "config"), message, "set `slurm.mail`, or add your own line `MailProg=`")
+    if not (mail := slurm.mail):
+        return
+    if "mailprog" in own_keys(slurm):
+        yield Problem((*SECTION, "mail"), "`MailProg` in `config` replaces this", "remove one of them")
+    if bool(mail.user) != bool(mail.password):
+        yield Problem((*SECTION, "mail"), "a login needs `user` and `password`", "set both, or neither")
+    elif mail.password and not mail.tls:
+        yield Problem((*SECTION, "mail", "tls"), "the password would be sent in the clear", "remove this field")
+
+
 def rules(topology: Topology) -> Iterator[Problem]:
     """Report all problems of the section."""
-    for check in (check_nodes, check_shares, check_accounting, check_users, check_own_lines):
+    for check in (check_nodes, check_shares, check_accounting, check_users, check_own_lines, check_mail):
         yield from check(topology, topology.slurm) if topology.slurm else ()

@@ -8,6 +8,7 @@ from cluster_cli.contract.kernels import CONTAINERS, KernelNeed
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.slurm.alerts import alerts
+from cluster_cli.services.slurm.holdings import holdings
 from cluster_cli.services.slurm.members import drills, members
 from cluster_cli.services.slurm.network import NAME, SECTION, frontends, listeners
 from cluster_cli.services.slurm.precheck import PRECHECK
@@ -18,6 +19,7 @@ from cluster_cli.topology.model import Topology
 from cluster_node.slurm.tools import DUMPS, METRIC, METRICS_FILE
 
 REPORTER, MUNGE_KEY, TOKEN_KEY = "cluster-slurm-metrics", "slurm_munge_key", "slurm_token_key"
+MAIL_TIMER = "cluster-slurm-mail.timer"
 DAEMONS = ("slurmd", "slurmrestd", "slurmctld", "slurmdbd")
 
 
@@ -40,7 +42,12 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             "slurm_controller",
             controller_vars(topology, slurm, node),
             ("slurm_controller", *(["slurm_controller/rest"] if slurm.rest else [])),
-            ("slurmdbd", "slurmctld", *(["slurmrestd"] if slurm.rest else [])),
+            (
+                "slurmdbd",
+                "slurmctld",
+                *(["slurmrestd"] if slurm.rest else []),
+                *([MAIL_TIMER] if slurm.mail else []),
+            ),
         )
     if node in slurm.compute_nodes:
         yield Role("slurm_compute", compute_vars(topology, slurm, node), ("slurm_compute",), ("slurmd",))
@@ -115,9 +122,11 @@ SLURM = Service(
     status=(STATUS,),
     picture=picture,
     precheck=PRECHECK,
+    holdings=holdings,
     needs=("database", "shares", "load_balancer", "keepalived"),
     accounts=lambda topology: [SystemAccount(name, NAME) for name in ("slurm", "munge") if topology.slurm],
     data_folders={str(DUMPS): "the dumps of Slurm's accounting"},
-    stop_if_removed=(REPORTER, *DAEMONS, "munge"),
+    not_backed_up={str(DUMPS): "the accounting itself is in the backups of its database"},
+    stop_if_removed=(REPORTER, MAIL_TIMER, *DAEMONS, "munge"),
     applies_together=True,
 )

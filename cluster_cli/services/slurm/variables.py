@@ -4,7 +4,14 @@ from typing import Any
 
 from cluster_cli.contract.client_settings import balancer_values
 from cluster_cli.contract.secret_names import database_account
-from cluster_cli.services.slurm.configuration import host_name, mpi_lines, share_path, slurm_lines, state_folder
+from cluster_cli.services.slurm.configuration import (
+    host_name,
+    mpi_lines,
+    refuses_mail,
+    share_path,
+    slurm_lines,
+    state_folder,
+)
 from cluster_cli.services.slurm.network import REST_PORT
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.cache import cached_per_topology
@@ -68,6 +75,8 @@ def controller_vars(topology: Topology, slurm: Slurm, node: str) -> dict[str, An
         "slurm_controller_state": state_folder(topology, slurm),
         "slurm_controller_database": storage(topology, slurm),
         "slurm_controller_rest": f"{addresses[node]}:{REST_PORT}" if slurm.rest else "",
+        "slurm_controller_mail": slurm.mail.model_dump(mode="json") if slurm.mail else {},
+        "slurm_controller_refuses_mail": refuses_mail(slurm),
         "slurm_controller_nodes": list(slurm.compute_nodes),
     }
 

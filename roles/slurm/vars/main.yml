@@ -20,7 +20,7 @@ __slurm_files:
     content: "{{ lookup('cluster.core.secret', 'slurm_munge_key') }}"
     owner: munge
     group: munge
-    mode: '0600'
+    mode: '0400' # as the package sets it at each installation
     secret: true
   - path: /etc/systemd/system/munge.service.d/50-cluster.conf
     content: "# Written by cluster.\n[Service]\nRestart=always\nRestartSec=1s\n"

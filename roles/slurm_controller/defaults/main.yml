@@ -1,3 +1,5 @@
 ---
 slurm_controller_is_first: true
 slurm_controller_rest: ""
+slurm_controller_mail: {}
+slurm_controller_refuses_mail: false

@@ -4,9 +4,28 @@
     name: >-
       {{ lookup('cluster.core.platform', 'packages', 'slurm_controller', *(['slurm_controller/rest'] if slurm_controller_rest else [])) }}
 
+- name: Look for the timer that sends mail
+  ansible.builtin.stat:
+    path: /etc/systemd/system/cluster-slurm-mail.timer
+    get_checksum: false
+  register: __slurm_controller_mail_timer
+
+- name: Stop sending mail
+  cluster.core.ended_units:
+    names: [cluster-slurm-mail.timer, cluster-slurm-mail.service]
+  when: slurm_controller_mail | length == 0 and __slurm_controller_mail_timer.stat.exists
+
 - name: Write the configuration and the units
   cluster.core.managed_files:
-    files: "{{ __slurm_controller_files }}"
+    files: "{{ __slurm_controller_files + (__slurm_controller_mail_guard if slurm_controller_refuses_mail else []) }}"
+
+- name: Send the mail of jobs
+  cluster.core.service_config:
+    service: cluster-slurm-mail.timer
+    restart_config: [/etc/systemd/system/cluster-slurm-mail.timer]
+    reload: false
+    canary: true
+  when: slurm_controller_mail | length > 0
 
 # If both started at once, they would both create the tables, and wait for each other.
 - name: Run the first controller

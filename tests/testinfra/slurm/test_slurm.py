@@ -27,4 +27,4 @@ def test_the_users_have_their_ids(node, observed):
 
 
 def test_only_munge_can_read_its_key(observed):
-    assert observed["key"].stdout.split() == ["munge", "600"]
+    assert observed["key"].stdout.split() in (["munge", "400"], ["munge", "600"])

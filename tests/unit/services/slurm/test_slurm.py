@@ -12,8 +12,10 @@ from cluster_cli.control.slurm import unsaved
 from cluster_cli.operations.bench import compute
 from cluster_cli.operations.bench.report import compute_html
 from cluster_cli.render.load import parse
-from cluster_cli.services.slurm import precheck, status
+from cluster_cli.services.shares.stores import stores as share_stores
+from cluster_cli.services.slurm import precheck, rules, status
 from cluster_cli.services.slurm.configuration import mpi_lines, slurm_lines
+from cluster_cli.topology.slurm import Mail
 from cluster_node.slurm.tools import OPERATOR_REASON
 from tests.paths import ROOT
 
@@ -106,3 +108,49 @@ def test_the_report_marks_a_slow_node_and_a_slow_link_and_shows_errors():
     document = {"cluster": "a", "target": "slurm", "run": "r", "began": "2027-01-01T00:00:00Z", "passed": False}
     page = compute_html(document | {"nodes": nodes, "links": links, "skipped": {}})
     assert (page.count('<i class="bad"'), "&lt;no hpcc&gt;" in page) == (3, True)
+
+
+def test_the_jobs_of_a_removed_or_smaller_partition_are_named():
+    many = [[str(number), "researcher"] for number in range(1, 13)]
+    answers = {
+        "n1": {"jobs": {"old": None, "silent": None}},
+        "n2": {"jobs": {"old": many, "main": [["20", "root"]], "idle": []}},
+    }
+    found = {loss.name.rpartition(".")[2]: loss.text for loss in precheck.losses(TOPOLOGY, answers)}
+    assert found.keys() == {"old", "silent", "main"}
+    assert found["old"].startswith("is removed or renamed, which would end 12 jobs: 1 (researcher), 2 ")
+    assert found["old"].endswith("10 (researcher) and 2 more")
+    assert found["main"] == "loses nodes, which would end 1 job: 20 (root)"
+    assert "no controller says" in found["silent"]
+
+
+@pytest.mark.parametrize(
+    ("change", "is_refused"),
+    [
+        ({}, True),
+        ({"mail": Mail(sender="slurm@example.com", server="mail.example.com")}, False),
+        ({"config": "MailProg=/usr/bin/mail"}, False),
+    ],
+)
+def test_mail_is_refused_unless_something_sends_it(change, is_refused):
+    lines = list(slurm_lines(TOPOLOGY, TOPOLOGY.slurm.model_copy(update=change)))
+    assert ("JobSubmitPlugins=lua" in lines) == is_refused
+    assert sum(line.startswith("MailProg=") for line in lines) == 1
+
+
+@pytest.mark.parametrize(
+    ("fields", "message"),
+    [
+        ({"config": "JobSubmitPlugins=throttle"}, "the mail would be lost"),
+        ({"mail": Mail(sender="a@example.com", server="mail", user="a")}, "a login needs"),
+        ({"mail": Mail(sender="a@example.com", server="mail", user="a", password="b", tls=False)}, "in the clear"),
+    ],
+)
+def test_settings_that_would_lose_mail_or_expose_its_password_are_refused(fields, message):
+    [problem] = rules.check_mail(TOPOLOGY, TOPOLOGY.slurm.model_copy(update=fields))
+    assert message in problem.message
+
+
+def test_the_queue_is_left_out_of_the_backups_of_its_share():
+    [store] = share_stores(TOPOLOGY)
+    assert store.exclude == ("/srv/files/slurm-state",)
