@@ -4,6 +4,7 @@ from typing import Annotated
 
 from pydantic import Field, PlainSerializer, StrictBool, StrictFloat, StrictInt
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import (
     DAY,
@@ -95,6 +96,7 @@ class Spark(Model):
     server_settings: Properties = Field(
         default={}, description="Your own properties for the masters, workers and history servers."
     )
+    backup: BackupChoice = None
 
     @property
     def history_nodes(self) -> tuple[str, ...]:

@@ -7,6 +7,7 @@ from cluster_cli.contract.declarations import Certificate, RestartableUnit, Secr
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.spark.alerts import METRIC, alerts
+from cluster_cli.services.spark.holdings import holdings, stores
 from cluster_cli.services.spark.members import drills, members
 from cluster_cli.services.spark.network import NAME, SECTION, listeners
 from cluster_cli.services.spark.properties import DATA
@@ -97,12 +98,15 @@ SPARK = Service(
     ),
     alerts=alerts,
     restartable_units=restartable_units,
+    stores=stores,
+    holdings=holdings,
     drills=drills,
     status=(STATUS,),
     picture=picture,
     needs=("certificates", "coordination", "shares"),
     accounts=accounts,
     data_folders={DATA: "the event logs and the executors' logs of Spark"},
+    backed_up=(DATA,),
     data_advice={"spark": "To keep its history, copy its event logs to the new directory"},
     stop_if_removed=(METRICS_UNIT, *map(unit, ("worker", "history", "master"))),
 )

@@ -1,0 +1,61 @@
+"""Declare where Spark keeps its jobs and their history, and the backup of that history."""
+
+from collections.abc import Iterator
+from pathlib import PurePosixPath
+
+from cluster_cli.contract.holdings import Holding, Locator
+from cluster_cli.contract.stores import Directory
+from cluster_cli.services.spark.network import NAME, SECTION
+from cluster_cli.services.spark.properties import event_folder
+from cluster_cli.topology.fields import duration_text
+from cluster_cli.topology.model import Topology
+
+WAIT = "wait until no job runs"
+
+
+def holdings(topology: Topology) -> Iterator[Holding]:
+    """Yield Spark itself."""
+    if not (spark := topology.spark):
+        return
+    keep = spark.history.keep
+    yield Holding(
+        NAME,
+        "its running jobs end, and their history is no longer served",
+        (
+            Locator("masters", spark.masters, "running jobs lose their master", "overlap", advice=WAIT),
+            Locator("coordination", spark.coordination or "none", "the masters forget running jobs", advice=WAIT),
+            Locator("version", spark.version, "running jobs fail", advice=WAIT),
+            Locator(
+                "uid",
+                spark.uid,
+                "the servers can no longer use their files and the event logs",
+                advice="stop the servers, and change the owner and group of those files",
+            ),
+            Locator(
+                "history.directory",
+                event_folder(spark),
+                "the history of past jobs stays in the old directory",
+                advice="copy the event logs first",
+            ),
+            Locator("history.keep", keep, "older event logs are deleted", "larger", shown=duration_text(keep)),
+        ),
+    )
+
+
+def stores(topology: Topology) -> Iterator[Directory]:
+    """Yield the event logs, unless they are in a share, which has its own backups."""
+    if not (spark := topology.spark):
+        return
+    folder, is_shared = event_folder(spark), bool(spark.history.directory)
+    mounts = (share.mount.path for share in topology.shares.values() if share.mount)
+    if not any(PurePosixPath(folder).is_relative_to(path) for path in mounts):
+        yield Directory(
+            name=NAME,
+            kind="history",
+            place=SECTION,
+            backup=spark.backup,
+            nodes=spark.history_nodes if is_shared else spark.clients,
+            paths=(folder,),
+            shared=is_shared,
+            mounted=False,
+        )
