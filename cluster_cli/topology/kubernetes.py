@@ -5,6 +5,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import (
     HOST,
@@ -166,7 +167,7 @@ class Kubernetes(Model):
     drain_timeout: Milliseconds = Field(
         default=10 * MINUTE, description="How long a drain waits while no pod leaves the node."
     )
-    backup: bool = Field(default=False, description="Whether the backup nodes store and test snapshots of etcd.")
+    backup: BackupChoice = None
 
     @property
     def nodes(self) -> tuple[str, ...]:

@@ -6,6 +6,7 @@ from calendar import timegm
 from collections.abc import Iterator
 from pathlib import Path
 
+from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import write_atomically
 from cluster_node.kubernetes import health, members
 from cluster_node.kubernetes.api import embedded
@@ -18,6 +19,7 @@ from cluster_node.kubernetes.waiting import retry
 
 RENEWING = STATE / "renewing"  # exists until the servers have loaded their new certificates
 SERVER_SHARE = 1 / 3  # of the lifetime; with less left, a certificate is due
+URGENT_SHARE = 1 / 12  # with less left, a renewal no longer waits for a node that is down
 KUBELET_SHARE = 0.08  # kubelet renews its own before a tenth is left, unless it was off at that time
 
 
@@ -56,6 +58,15 @@ def due(paths: dict[str, str], share: float) -> Iterator[str]:
             yield name
 
 
+def wait_for_other_nodes() -> None:
+    """Wait until all members of etcd work. Raises RefusedError if they do not, unless time is running out."""
+    try:
+        retry(members.versions_of_all)
+    except RefusedError:
+        if not any(due(SERVER_FILES, URGENT_SHARE)):
+            raise
+
+
 def renew_servers(settings: Settings) -> list[str]:
     """Renew all certificates of the control plane on this node if one is due, or is named in `renew`."""
     if not is_control_plane(settings):
@@ -67,7 +78,7 @@ def renew_servers(settings: Settings) -> list[str]:
         # With expired certificates, nothing is left to protect, and no other node would answer.
         has_expired = any(due(SERVER_FILES, 0))
         if not (has_expired or RENEWING.exists()):
-            retry(members.versions_of_all)
+            wait_for_other_nodes()
         RENEWING.touch()
         kubeadm(init_documents(settings), "certs", "renew", "all")
         with_kubelet_stopped(settings, lambda: None, restart_all=True, wait=not has_expired)

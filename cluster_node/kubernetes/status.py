@@ -46,6 +46,10 @@ def describe(settings: Settings) -> dict[str, Any]:
             name: {"ready": is_ready(node), "cordoned": node["spec"].get("unschedulable", False)}
             for name, node in api.nodes().items()
         }
+        row["volumes"] = {
+            it["metadata"]["name"]: (it["spec"].get("hostPath") or it["spec"].get("local") or {}).get("path", "")
+            for it in api.call("GET", "/api/v1/persistentvolumes").get("items", ())
+        }
     return row
 
 

@@ -63,11 +63,13 @@ e2e/first_release: &takeover
 e2e/fleet: [cluster_cli/operations/fleet/*, cluster_cli/commands/*fleet.py, cluster_cli/render/designs.py]
 e2e/full_template: [cluster_cli/templates/topologies/full.yml]
 e2e/hadoop: [hadoop]
+e2e/hadoop_data: [hadoop]
 e2e/host_systems: [ssh_trust, access, login_files, audit, selinux, roles/logs/*launcher*]
 e2e/identity: [identity, cluster_cli/*/identity.py, cluster_node/sent/identity.py, cluster_cli/nodes/lock/*]
 e2e/killed_drills: *drills
 e2e/listed_machines: [cluster_cli/operations/machine_lists/*]
 e2e/kubernetes: &kubernetes [kubernetes, cluster_cli/*/kubernetes*, cluster_cli/providers/containers/nesting.py]
+e2e/kubernetes_data: *kubernetes
 e2e/kubernetes_machines: *kubernetes
 e2e/kubernetes_recovery: *kubernetes
 e2e/kubernetes_speed: *kubernetes
@@ -108,6 +110,7 @@ e2e/shares: [shares, glusterfs, nfs_ganesha, share_mounts]
 e2e/shop: [inventories/shop/*, applications, application_settings, web]
 e2e/sites: *sites
 e2e/slurm: &slurm [slurm, slurm_controller, slurm_compute, cluster_cli/*/slurm*, cluster_cli/operations/bench/compute.py]
+e2e/slurm_jobs: *slurm
 e2e/slurm_machines: *slurm
 e2e/small: [access, ssh_trust, audit, logs, firewall, cluster_cli/security/access/*, cluster_cli/operations/logs/*]
 e2e/spark: [spark]

@@ -3,6 +3,7 @@
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.members import majority
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
+from cluster_cli.services.kubernetes.edits import losses
 from cluster_cli.topology.model import Topology
 
 AUTHORITY = "kubernetes_authority"
@@ -44,4 +45,4 @@ def check(topology: Topology, answers: NodeOutputs, secrets: ValidSecrets) -> No
         )
 
 
-PRECHECK = Precheck("kubernetes.existing", arguments, check)
+PRECHECK = Precheck("kubernetes.existing", arguments, check, losses)

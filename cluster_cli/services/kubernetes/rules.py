@@ -1,5 +1,6 @@
 """Validate the section `kubernetes`."""
 
+import re
 from collections.abc import Iterator
 from ipaddress import IPv4Network
 from itertools import combinations
@@ -25,6 +26,7 @@ from cluster_node.kubernetes.versions import numbers
 OLDEST = (1, 33)
 SIZES, MIN_SITES = (1, 3, 4, 5), 3
 SERVICE_PREFIXES = range(12, 28)
+MIN_CERTIFICATE_HOURS = 336  # more than a day is left when a renewal stops waiting for a failed node
 ALL_KINDS = ", ".join(KINDS)
 
 
@@ -131,6 +133,16 @@ def check_sources(topology: Topology, kubernetes: Kubernetes) -> Iterator[Proble
             yield Problem((*SECTION, "charts", name), "`version` is missing", "name the chart's exact version")
 
 
+def hours(duration: str) -> float:
+    """Return the hours of a duration in Go's notation.
+
+    >>> hours("1h30m0s")
+    1.5
+    """
+    parts = re.findall(r"(\d+(?:\.\d+)?)([hms])(?![a-z])", duration)
+    return sum(float(number) / {"h": 1, "m": 60, "s": 3600}[unit] for number, unit in parts)
+
+
 def check_own_documents(_: Topology, kubernetes: Kubernetes) -> Iterator[Problem]:
     """Report documents that kubeadm would not take, or that set what the cluster must decide."""
     path = (*SECTION, "kubeadm")
@@ -147,10 +159,13 @@ def check_own_documents(_: Topology, kubernetes: Kubernetes) -> Iterator[Problem
         for key in (key for key in key_paths(document) if key in RESERVED):
             hint = f"use `kubernetes.{RESERVED[key]}`" if RESERVED[key] else "remove it"
             yield Problem(path, f"the cluster sets `{key}` itself", hint)
+        if hours(str(document.get("certificateValidityPeriod", "8760h"))) < MIN_CERTIFICATE_HOURS:
+            message = "certificates with this `certificateValidityPeriod` could expire between two daily renewals"
+            yield Problem(path, message, f"use at least {MIN_CERTIFICATE_HOURS}h")
 
 
 def check_data(topology: Topology, kubernetes: Kubernetes) -> Iterator[Problem]:
-    """Report volumes whose share a node lacks, and backups that cannot be made."""
+    """Report volumes whose share a node lacks, and an ambiguous name."""
     for name, volume in kubernetes.volumes.items():
         path, share = (*SECTION, "volumes", name, "share"), topology.shares.get(volume.share)
         if not share:
@@ -161,8 +176,6 @@ def check_data(topology: Topology, kubernetes: Kubernetes) -> Iterator[Problem]:
         ]:
             hint = f"add them to `shares.{volume.share}.mount.nodes`"
             yield Problem(path, f"{', '.join(missing)} can run pods, but cannot reach the share", hint)
-    if kubernetes.backup and not topology.backup:
-        yield Problem((*SECTION, "backup"), "there is no backup node", "add a section `backup` with `nodes`")
     if NAME in (*topology.databases, *topology.caches, *topology.coordination):
         yield Problem(SECTION, f"another service is named `{NAME}`, so commands would be ambiguous", "rename it")
 

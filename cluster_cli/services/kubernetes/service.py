@@ -11,6 +11,7 @@ from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, hold
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.services.kubernetes.alerts import METRIC, alerts
+from cluster_cli.services.kubernetes.holdings import holdings
 from cluster_cli.services.kubernetes.members import NAME, drills, members
 from cluster_cli.services.kubernetes.network import SECTION, frontends, listeners
 from cluster_cli.services.kubernetes.precheck import AUTHORITY, PRECHECK
@@ -58,12 +59,13 @@ def kernels(topology: Topology) -> Iterator[KernelNeed]:
         yield KernelNeed("Kubernetes", topology.kubernetes.nodes, (CONTAINERS, NFTABLES), works_in_container=True)
 
 
-def snapshots(topology: Topology) -> Iterator[Snapshots]:
-    """Yield the snapshots of etcd. The keys are among the cluster's secrets, which are backed up anyway."""
-    if topology.kubernetes and topology.kubernetes.backup:
+def stores(topology: Topology) -> Iterator[Snapshots]:
+    """Yield the snapshots of etcd. The keys are among the cluster's secrets, and the volumes are shares."""
+    if topology.kubernetes:
         yield Snapshots(
             name=NAME,
             place=SECTION,
+            backup=topology.kubernetes.backup,
             nodes=topology.kubernetes.control_plane,
             paths=(str(ETCD_DATA),),
             program="kubernetes.snapshots",
@@ -146,7 +148,8 @@ KUBERNETES = Service(
         ),
     ),
     alerts=alerts,
-    stores=snapshots,
+    stores=stores,
+    holdings=holdings,
     drills=drills,
     status=(STATUS,),
     picture=picture,
@@ -156,6 +159,11 @@ KUBERNETES = Service(
         f"{ETCD_DATA}*": "the objects of Kubernetes",
         str(KUBELET): "the local volumes of pods",
         "/var/lib/containerd": "the images and containers of pods",
+    },
+    backed_up=(f"{ETCD_DATA}*",),
+    not_backed_up={
+        str(KUBELET): "Kubernetes deletes these volumes with their pods",
+        "/var/lib/containerd": "images are fetched again, and containers keep nothing",
     },
     data_advice={"kubelet": "To move its workloads, apply their manifests to the new cluster"},
     stop_if_removed=(RENEW_TIMER, METRICS_TIMER, *reversed(UNITS)),

@@ -1,6 +1,7 @@
 """Compute the state of Kubernetes from its nodes' replies. This module does no I/O."""
 
 from collections.abc import Iterator
+from pathlib import PurePosixPath
 from typing import Any, TypedDict
 
 from cluster_cli.base.counts import count
@@ -42,6 +43,7 @@ class KubernetesRow(TypedDict, total=False):
     dns_pods: int | None
     other_members: list[str]
     unknown: list[str]
+    volumes_without_backup: list[str]
 
 
 def describe(answers: QueryResults) -> KubernetesRow:
@@ -71,7 +73,17 @@ def describe(answers: QueryResults) -> KubernetesRow:
         "dns_pods": view.get("dns"),
         "other_members": [name for name in view.get("members", ()) if name not in servers],
         "unknown": unknown_nodes(outcomes, kubernetes.nodes),
+        "volumes_without_backup": volumes_without_backup(answers.topology, view.get("volumes", {})),
     }
+
+
+def volumes_without_backup(topology: Topology, paths: dict[str, str]) -> list[str]:
+    """Return the PersistentVolumes that are in no backed-up path; none if the cluster has no backups at all."""
+    if not topology.backup:
+        return []
+    saved = [path for name, it in topology.backup.files.items() if name != "kubernetes" for path in it.paths]
+    saved += [it.mount.path for it in topology.shares.values() if it.mount]  # `cluster status` names those itself
+    return [name for name, path in paths.items() if not any(map(PurePosixPath(path).is_relative_to, saved))]
 
 
 def server_row(reply: dict[str, Any]) -> ServerRow:
@@ -123,6 +135,8 @@ def rows(row: KubernetesRow) -> Iterator[tuple[str, str]]:
         text = f"{state['version'] or '?'} {words[state['ready']]}{', cordoned' if state['cordoned'] else ''}"
         groups.setdefault(text, []).append(node)
     yield from (("", f"{text}: {', '.join(nodes)}") for text, nodes in groups.items())
+    if row["volumes_without_backup"]:
+        yield "", f"PersistentVolumes without a backup: {', '.join(row['volumes_without_backup'])}"
     if any(state["version"] not in (None, row["version"]) for state in row["nodes"].values()):
         yield "", f"the topology has {row['version']}; next: cluster upgrade --kubernetes {row['version']}"
 

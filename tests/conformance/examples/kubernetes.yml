@@ -20,7 +20,6 @@ kubernetes:
   control_plane_runs_pods: true
   through: edge
   ingress: {nodes: [n3, n4]}
-  backup: true
 
 backup: {nodes: [n4]}
 monitoring: {nodes: [n4], interval: 5s}
