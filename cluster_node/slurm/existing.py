@@ -10,12 +10,15 @@ import pwd
 import re
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
 CONFIGS = ("/etc/slurm/slurm.conf", "/etc/slurm-llnl/slurm.conf", "/usr/local/etc/slurm.conf")
 OWN_MARK = "# Written by cluster"
+SECONDS = 45  # for all questions to the controller; the inspection of a node has twice as long
+AT_WORK = "--states=RUNNING,SUSPENDED,CONFIGURING"
 
 
 def conflicts(users: dict[str, int]) -> Iterator[str]:
@@ -39,25 +42,27 @@ def runs_jobs() -> bool:
     return False
 
 
-def ask(*args: str) -> list[list[str]]:
+def ask(deadline: float, *args: str) -> list[list[str]]:
     """Return the words of each line that a command of Slurm prints. Raises OSError or SubprocessError."""
-    done = subprocess.run([*args, "--all", "--noheader"], capture_output=True, text=True, timeout=40, check=True)
+    command, seconds = [*args, "--all", "--noheader"], deadline - time.monotonic()
+    done = subprocess.run(command, capture_output=True, text=True, timeout=seconds, check=True)
     return [line.split() for line in done.stdout.splitlines()]
 
 
 def endangered_jobs(config: str, wanted: dict[str, list[str]]) -> dict[str, object]:
     """Return the ID and user of the jobs that each partition would lose; None if the controller does not say."""
     jobs: dict[str, object] = {}
+    deadline = time.monotonic() + SECONDS
     try:
-        members = ask("sinfo", "--Node", "--format=%R %N")
+        members = ask(deadline, "sinfo", "--Node", "--format=%R %N")
     except (OSError, subprocess.SubprocessError):
         return {name: None for name in re.findall(r"(?m)^PartitionName=(\S+)", config) if name not in wanted}
     for name in re.findall(r"(?m)^PartitionName=(\S+)", config):
         leaving = {node for partition, node in members if partition == name} - {*wanted.get(name, ())}
         if name not in wanted or leaving:
-            only = [f"--nodelist={','.join(sorted(leaving))}"] if name in wanted else []
+            only = [f"--nodelist={','.join(sorted(leaving))}", AT_WORK] if name in wanted else []
             try:
-                jobs[name] = ask("squeue", f"--partition={name}", *only, "--format=%i %u")
+                jobs[name] = ask(deadline, "squeue", f"--partition={name}", *only, "--format=%i %u")
             except (OSError, subprocess.SubprocessError):
                 jobs[name] = None
     return jobs

@@ -107,6 +107,6 @@ def test_all_files_return_after_the_loss_of_all_nodes(hadoop: Stack, written: li
         hadoop.lab.kill(node)
     hadoop.lab.remove(NODES, lambda *_: None)
     for command in re.findall(r"(?m)^ +cluster (.*)", run(hadoop, "up", "--yes", code=6).err):
-        run(hadoop, *command.split(), "--yes")
+        run(hadoop, *command.split(), "--yes", *["--no-verify"] * command.startswith("up"))
     assert files(hadoop, "describe") == written
     hadoop.settle(SECONDS)

@@ -133,24 +133,31 @@ Kubernetes:
     - the makers' images and programs
     - Kubernetes's own conformance test
     - Calico and Cilium
+    - the restore test of a snapshot of etcd 3.6 on a backup node with Debian 12
     - the upgrade to etcd 3.6, except that an unsafe one is refused
+  awaits: {drill/kubernetes_data: "refused edits, and the restore of a volume"}
 Slurm:
   page: slurm
   uses: >-
     podman's containers with cgroup v1, and nodes with their own kernel for cgroup v2. GPUs are device files, with stand-ins for the driver
     and for `nvidia-smi`, which follows its manual.
-  lacks: [a real GPU or driver, "`cluster upgrade`", docker]
-  awaits: {drill/slurm_machines: "cgroup v2, existing machines, and the GPU driver with its reboot"}
+  lacks: [a real GPU or driver, "`cluster upgrade`", docker, a mail server with TLS or a login]
+  awaits:
+    drill/slurm_machines: cgroup v2, existing machines, and the GPU driver with its reboot
+    drill/slurm_jobs: the mail of jobs, and changed partitions
 Spark:
   page: spark
   uses: Labs, with the archive of `pyspark` 4.3.0. A loss of power is a killed container.
-  lacks: [Apache's archive, existing machines, a single master, a history on a share, a change of `version`, "`cluster upgrade`"]
+  lacks: [Apache's archive, existing machines, a single master, a history on a share, a restore of the history, a change of `version`, "`cluster upgrade`"]
   awaits: {drill/spark: adding and removing nodes, conformance/spark: "a replaced node, the drills of workers, and the metrics"}
 Hadoop:
   page: hadoop
   uses: Labs, with the servers from Maven Central, without Apache's scripts and native libraries.
-  lacks: [Apache's archive, existing machines, "`cluster upgrade`"]
-  awaits: {drill/hadoop: "changes of settings, and backups", conformance/hadoop: "most drills, and changes of nodes other than DataNodes"}
+  lacks: [Apache's archive, existing machines, "`cluster upgrade`", files with erasure coding, blocks that move to another disk]
+  awaits:
+    drill/hadoop: changes of settings, and backups of the metadata
+    drill/hadoop_data: new directories, and backups of the files
+    conformance/hadoop: most drills, and changes of nodes other than DataNodes
 Tuning:
   page: tune
   uses: >-
