@@ -44,9 +44,8 @@ words.groupBy("col").count().write.mode("overwrite").csv("hdfs:///tmp/by-spark",
 
 
 def topology() -> str:
-    """Return the template, with a backup of the metadata."""
+    """Return the template, with objectives for drills."""
     text = re.sub("subnet: .*", "subnet: 10.89.15.0/24", templates.render_template("hadoop", "e2e-hadoop"))
-    text += "  backup: true\nbackup: {nodes: [worker1]}\n"
     return text + "slo: {outage: 5m, failed_requests: 100, lost_writes: 0}\n"
 
 

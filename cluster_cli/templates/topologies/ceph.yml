@@ -14,6 +14,9 @@ nodes:
     disks: {a: {size: 4g}} # only in a lab
     osd_disks: [/dev/disk/by-id/lab-a] # must be empty; `cluster plan` shows each disk that would be formatted
   app: {}
+  bak1: {}
+
+backup: {nodes: [bak1]} # the share and the bucket
 
 time:
   servers: [ceph1, ceph2] # monitors need clocks that agree

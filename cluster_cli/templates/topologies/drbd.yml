@@ -13,6 +13,8 @@ nodes:
   n[1:2]: {kernel: own, disks: {data: {size: 1g}}} # DRBD is part of the kernel
   q1: {}
 
+backup: {nodes: [q1]} # the files on DRBD
+
 system:
   packages: [nginx-light]
 

@@ -14,6 +14,9 @@ nodes: # a site is a rack for HDFS
   worker1: {site: north}
   worker2: {site: south}
   worker3: {site: west}
+  bak1: {}
+
+backup: {nodes: [bak1]} # the files and the metadata of HDFS, and ZooKeeper
 
 coordination:
   keeper:

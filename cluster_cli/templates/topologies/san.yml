@@ -19,6 +19,8 @@ nodes: # they get their own kernel, because iSCSI is part of it
     mounts: {/var/lib/cluster-san: {disk: /dev/disk/by-id/lab-luns}} # optional: a disk for the files of the LUNs
   q1: {}
 
+backup: {nodes: [q1]} # the files on the LUNs
+
 system:
   packages: [nginx-light]
 

@@ -12,6 +12,9 @@ nodes:
   ctl[1:2]: {}
   login: {}
   compute[1:2]: {}
+  bak1: {}
+
+backup: {nodes: [bak1]} # the accounting and the shares
 
 load_balancers:
   edge:

@@ -12,6 +12,9 @@ nodes:
   master[1:2]: {}
   worker[1:2]: {}
   login: {}
+  bak1: {}
+
+backup: {nodes: [bak1]} # ZooKeeper
 
 coordination:
   keeper:

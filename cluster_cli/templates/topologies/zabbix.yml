@@ -12,6 +12,9 @@ nodes:
   zbx[1:2]: {}
   db[1:2]: {}
   web1: {}
+  bak1: {}
+
+backup: {nodes: [bak1]} # Zabbix's database
 
 load_balancers:
   edge:
