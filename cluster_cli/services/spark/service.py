@@ -7,12 +7,13 @@ from cluster_cli.contract.declarations import Certificate, RestartableUnit, Secr
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.spark.alerts import METRIC, alerts
-from cluster_cli.services.spark.holdings import holdings, stores
+from cluster_cli.services.spark.holdings import holdings
 from cluster_cli.services.spark.members import drills, members
 from cluster_cli.services.spark.network import NAME, SECTION, listeners
 from cluster_cli.services.spark.properties import DATA
 from cluster_cli.services.spark.rules import rules
 from cluster_cli.services.spark.status import STATUS
+from cluster_cli.services.spark.stores import stores
 from cluster_cli.services.spark.variables import node_vars, servers_of, shared_vars, unit
 from cluster_cli.topology.model import Topology
 
