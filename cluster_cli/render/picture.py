@@ -51,7 +51,16 @@ def build_picture(topology: Topology, inventory: Inventory) -> Picture:
     if any(link.source == CLIENTS for link in links):
         groups.insert(0, Group(CLIENTS, "Clients", Layer.OUTSIDE))
     nodes = tuple(node_view(topology, inventory, name) for name in (*names, *remaining))
-    return Picture(topology.name, nodes, tuple(groups), merged(links))
+    return Picture(topology.name, nodes, tuple(groups), merged(from_groups(links, groups)))
+
+
+def from_groups(links: Iterable[Link], groups: Sequence[Group]) -> Iterator[Link]:
+    """Yield the links, each from the innermost group that contains its source. Omit those that have none."""
+    paths = {group.path for group in groups}
+    for link in links:
+        outer = (link.source[:length] for length in range(len(link.source), 0, -1))
+        if source := next((path for path in outer if path in paths), None):
+            yield link._replace(source=source)
 
 
 def links_from_users(groups: Sequence[Group]) -> Iterator[Link]:

@@ -73,11 +73,14 @@ def unsaved_stores(topology: Topology) -> Iterator[Unsaved]:
 
 
 def why_unsaved(topology: Topology, store: DataStore) -> str:
-    """Return why a store has no backup; empty if it has one."""
+    """Return why a store has no backup away from its data; empty if it has one."""
     if topology.backup is None:
         return NO_SECTION
     if store.backup is False and not covering_set(topology, store):
         return "it has `backup: false`"
+    (node, *others), keepers = topology.backup.nodes, store.kept_on or [store.nodes]
+    if not others and topology.backup.store_of(node).s3 is None and all({*nodes} == {node} for nodes in keepers):
+        return f"none would survive the loss of {node}, which has both the data and its backups"
     return "" if store.nodes else "no node can read it"
 
 

@@ -26,19 +26,19 @@ def check_something_to_back_up(topology: Topology) -> Iterator[Problem]:
 
 
 def check_backup_nodes_hold_no_data(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes that also hold a service's data. One failure could destroy the data and its backups."""
-    holders = [(name, database.nodes, "use another node") for name, database in topology.databases.items()]
-    for name, store in snapshots_by_name(topology).items():
-        if store.backup or (topology.backup and {*store.nodes} >= {*topology.backup.nodes}):
-            opt_out = "" if store.backup else f", or set `{'.'.join(map(str, store.place))}.backup: false`"
-            holders.append((name, store.nodes, f"use another node{opt_out}"))
+    """Report backup nodes that also hold a service's data. One failure could destroy the data and its backups.
+
+    A store that is backed up only by default is no error. `cluster status` names it if that is its only backup.
+    """
+    holders = {name: database.nodes for name, database in topology.databases.items()}
+    holders |= {name: store.nodes for name, store in snapshots_by_name(topology).items() if store.backup}
     for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
-        for name, nodes, hint in holders:
+        for name, nodes in holders.items():
             if node in nodes:
                 message = (
                     f"{node} holds data of {name}, so one failure could destroy both the data and its backups"
                 )
-                yield Problem(("backup", "nodes", i), message, hint)
+                yield Problem(("backup", "nodes", i), message, "use another node")
 
 
 def check_database_backup_nodes(topology: Topology) -> Iterator[Problem]:

@@ -158,7 +158,8 @@ def test_server_vars(topology: Topology, node: str) -> dict[str, list[str]]:
     platform = platform_of(topology, node)
     # Validation computes these variables before it refuses the packages that the system does not support.
     packages = platform.package_names(*filter(platform.supports, test_server_packages(topology)))
-    in_use = {f"{unit}.service" for item in all_snapshots if node in item.nodes for unit in item.units}
+    own = [store for store in all_stores(topology) if isinstance(store, Snapshots) and node in store.nodes]
+    in_use = {f"{unit}.service" for store in own for unit in store.units}
     units = sorted({unit for snapshots in all_snapshots for unit in snapshots.unused_units} - in_use)
     return {"backup_test_packages": packages, "backup_test_units": units} if packages else {}
 

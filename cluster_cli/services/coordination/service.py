@@ -15,7 +15,6 @@ from cluster_cli.services.coordination.holdings import holdings
 from cluster_cli.services.coordination.members import members
 from cluster_cli.services.coordination.rules import RULES
 from cluster_cli.services.coordination.snapshots import (
-    check_backup_nodes_run_no_server,
     check_coordination_backups,
     software,
     stores,
@@ -149,7 +148,7 @@ COORDINATION = Service(
     roles=tuple(ENGINES),
     on_node=on_node,
     picture=picture,
-    rules=(*RULES, check_coordination_backups, check_backup_nodes_run_no_server),
+    rules=(*RULES, check_coordination_backups),
     software=software,
     listeners=listeners,
     certificates=certificates,

@@ -49,17 +49,3 @@ def check_coordination_backups(topology: Topology) -> Iterator[Problem]:
             if service.backup and name in others:
                 message = f"a {kind} has the same name, so `cluster restore` would be ambiguous"
                 yield Problem(("coordination", name), message, "rename one of them")
-
-
-def check_backup_nodes_run_no_server(topology: Topology) -> Iterator[Problem]:
-    """Report backup nodes that are members of a service with `backup: false`, and test backups of its engine.
-
-    The role `backup` masks the engine's packaged unit, which would stop the node's own server.
-    """
-    tested_engines = {service.engine for service in topology.coordination.values() if service.backup is not False}
-    for i, node in enumerate(topology.backup.nodes if topology.backup else ()):
-        for name, service in topology.coordination.items():
-            would_be_stopped = service.engine in tested_engines and ENGINES[service.engine].packaged_unit
-            if would_be_stopped and node in service.nodes and service.backup is False:
-                message = f"{node} uses {service.engine} for restore tests, so it cannot be a member of `{name}`"
-                yield Problem(("backup", "nodes", i), message, "use another node")

@@ -6,5 +6,5 @@ databases:
   orders: {nodes: [n1, n2, n3]}
 coordination:
   orders: {nodes: [n1, n2, n3], backup: true}
-  flags: {nodes: [n4, n5, n6]}
+  flags: {nodes: [n4, n5, n6], backup: true}
 backup: {nodes: [n4]}

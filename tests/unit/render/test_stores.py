@@ -5,10 +5,15 @@ import pytest
 from cluster_cli.contract.backed_up import file_sets, has_one_copy
 from cluster_cli.contract.service import Service
 from cluster_cli.contract.stores import Directory
+from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
+from cluster_cli.render.picture import build_picture
 from cluster_cli.render.stores import own_part, unsaved_rows
 from cluster_cli.services import SERVICES
+from cluster_cli.services.backup import variables
 from cluster_cli.topology.model import Topology
+from tests.connections import ACCESS
+from tests.paths import ROOT
 
 TEXT = """
 name: shop
@@ -65,3 +70,26 @@ def test_data_with_its_own_backup_is_left_out(node: str, path: str, excludes: li
     disk = Directory(name="disk", place=(), nodes=(node,), paths=(path,))
     owner = next(service for service in SERVICES if service.name == "shares")
     assert [part.exclude for part in own_part(topology(), owner, disk)] == excludes
+
+
+def test_a_store_on_the_only_backup_node_is_backed_up_and_named() -> None:
+    monitoring = "monitoring: {nodes: [bak1], grafana: {}}\nbackup: {nodes: [%s]}\n"
+    alone, two = (parse(TEXT.replace("bak1", '"bak[1:2]"') % "" + monitoring % n) for n in ("bak1", "bak1, bak2"))
+    assert "grafana" in file_sets(alone)
+    assert [row["name"] for row in unsaved_rows(alone) if "loss of bak1" in row["why"]] == ["grafana"]
+    assert not [row for row in unsaved_rows(two) if row["name"] == "grafana"]
+
+
+@pytest.mark.parametrize("choice", ["", ", backup: false"])
+def test_a_backup_node_keeps_its_own_server(choice: str) -> None:
+    services = f"coordination: {{a: {{nodes: [m1, m2, m3]}}, b: {{nodes: [n1, n2, bak1]{choice}}}}}\n"
+    text = TEXT.replace("bak1", '"m[1:3]": {}, bak1') % "" + services + "backup: {nodes: [bak1]}\n"
+    assert variables.test_server_vars(parse(text), "bak1")["backup_test_units"] == []
+
+
+def test_a_store_is_drawn_with_the_group_that_has_it() -> None:
+    drbd = parse((ROOT / "tests/golden/inventories/drbd.yml").read_text())
+    picture = build_picture(drbd, render(drbd, ACCESS))
+    sources = {link.source for link in picture.links if link.target == ("backup",)}
+    assert sources
+    assert sources <= {group.path for group in picture.groups}
