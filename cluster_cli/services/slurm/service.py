@@ -16,7 +16,7 @@ from cluster_cli.services.slurm.rules import rules
 from cluster_cli.services.slurm.status import STATUS
 from cluster_cli.services.slurm.variables import compute_vars, controller_vars, node_vars
 from cluster_cli.topology.model import Topology
-from cluster_node.slurm.tools import DUMPS, METRIC, METRICS_FILE
+from cluster_node.slurm.tools import DUMPS, MAIL_QUEUE, METRIC, METRICS_FILE
 
 REPORTER, MUNGE_KEY, TOKEN_KEY = "cluster-slurm-metrics", "slurm_munge_key", "slurm_token_key"
 MAIL_TIMER = "cluster-slurm-mail.timer"
@@ -125,8 +125,11 @@ SLURM = Service(
     holdings=holdings,
     needs=("database", "shares", "load_balancer", "keepalived"),
     accounts=lambda topology: [SystemAccount(name, NAME) for name in ("slurm", "munge") if topology.slurm],
-    data_folders={str(DUMPS): "the dumps of Slurm's accounting"},
-    not_backed_up={str(DUMPS): "the accounting itself is in the backups of its database"},
+    data_folders={str(DUMPS): "the dumps of Slurm's accounting", str(MAIL_QUEUE): "the unsent mail of jobs"},
+    not_backed_up={
+        str(DUMPS): "the accounting itself is in the backups of its database",
+        str(MAIL_QUEUE): "it is sent within a minute",
+    },
     stop_if_removed=(REPORTER, MAIL_TIMER, *DAEMONS, "munge"),
     applies_together=True,
 )

@@ -428,6 +428,7 @@ coordination: # small stores for locks, leader elections and configuration
 #   home: home # a share that login and compute nodes mount
 #   accounting: {database: main, account: slurm}
 #   rest: {through: edge, port: 6821}
+#   mail: {server: mail.example.com, port: 587, tls: true, sender: slurm@example.com, user: slurm, password: slurm_mail}
 #   users:
 #     researcher: {uid: 20001, keys: []}
 #   gpu_driver: false # if true, NVIDIA cards get Debian's driver, with a reboot
@@ -461,7 +462,8 @@ coordination: # small stores for locks, leader elections and configuration
 #   source: downloads/hadoop-3.5.0.tar.gz # or a URL; a lab needs none
 #   checksum: SHA512_OF_THE_ARCHIVE
 #   settings: {dfs.blocksize: 256m}
-#   backup: true # of the metadata
+#   backup: true # of the files and the metadata
+#   backup_exclude: [/scratch]
 
 # kubernetes: # needs Debian 13; `cluster init --template kubernetes` has a lab
 #   version: 1.33.4
@@ -513,6 +515,7 @@ coordination: # small stores for locks, leader elections and configuration
 #   drain_timeout: 1m
 #   job_settings: {spark.executor.memory: 4g}
 #   server_settings: {spark.deploy.defaultCores: 8}
+#   backup: true # of the event logs
 
 # applications: # your own software; its nodes get addresses and passwords in /etc/cluster/applications/NAME
 #   shop:
