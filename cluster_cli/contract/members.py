@@ -51,8 +51,9 @@ class Members:
         is_healthy: Returns whether a node is healthy, according to the status document. By default, a node is
             healthy if it is reachable and all its units are active.
         one_at_a_time: Whether nodes must install security updates one at a time, even if the update window is too
-            short for that. If this is false and the window is too short, a quarter of the nodes update together.
-            In a group of more than 16 nodes, this attribute is treated as false.
+            short for that. If this is false and the window is too short, up to a quarter of the nodes update
+            together, but no more than `tolerated_failures`. In a group of more than 16 nodes, this attribute is
+            treated as false.
         has_replicas: Whether each node has a full copy of the data.
         data_format: Set if a node cannot go back to its old release after `cluster upgrade`.
         backlog: Returns how many items, such as files, have not yet been replicated to all nodes.

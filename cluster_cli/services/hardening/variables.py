@@ -1,14 +1,16 @@
 """Build the variables of role hardening."""
 
+from collections.abc import Sequence
 from typing import Any
 
 from cluster_cli.contract.connection import ssh_settings
-from cluster_cli.contract.service import Cluster
-from cluster_cli.services.hardening.updates import slots, time_of_day
+from cluster_cli.contract.peers import turn_vars
+from cluster_cli.contract.service import Cluster, Role
+from cluster_cli.contract.turns import slots, time_of_day
 from cluster_cli.topology.base import DEFAULT_USER
 
 
-def hardening_vars(cluster: Cluster, name: str) -> dict[str, Any]:
+def hardening_vars(cluster: Cluster, name: str, roles: Sequence[Role]) -> dict[str, Any]:
     """Return the security settings of a node; empty if hardening is disabled."""
     topology = cluster.topology
     if not topology.hardening.enabled:
@@ -17,6 +19,7 @@ def hardening_vars(cluster: Cluster, name: str) -> dict[str, Any]:
         "hardening_banner": topology.hardening.banner,
         "hardening_admin_user": ssh_settings(topology, topology.nodes[name]).user or DEFAULT_USER,
         "hardening_updates": update_vars(cluster, name),
+        "hardening_turn": turn_vars(cluster, name, roles),
     }
 
 

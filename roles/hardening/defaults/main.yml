@@ -17,6 +17,9 @@ hardening_updates:
   minutes: 60
   reboot: false
 
+# The night in which the node installs updates, and the nodes that must be up before it does.
+hardening_turn: {node: '', user: admin, window: "02:00", night: 0, nights: 1, groups: [], units: []}
+
 # Kernel settings. An asterisk stands for all network interfaces. A file in /etc/sysctl.d overrides these settings if its name sorts
 # after the name of this role's file. That is how `system.sysctl` in the topology overrides them. If a setting cannot be changed on a
 # node, it is written to the file only as a comment.

@@ -29,6 +29,12 @@ argument_specs:
             type: bool
             required: true
             description: Whether the node reboots if an update requires it.
+      hardening_turn:
+        type: dict
+        description: >-
+          What the node checks before it installs updates. C(groups) has, for each C(title), the C(peers) that it asks over SSH as
+          C(user), and how many C(may_be_down). C(units) must run for the peers to count this C(node) as up. Of every
+          C(nights) nights, which begin at C(window), it uses the one with the number C(night).
       hardening_sysctl:
         type: dict
         description: Kernel settings by name. An asterisk stands for all network interfaces.

@@ -3,7 +3,7 @@
   cluster.core.login_files:
     files: >-
       {{ __hardening_files + __hardening_system_files | selectattr('path') | list + __hardening_update_files
-         + __hardening_restart_program + __hardening_permissions }}
+         + __hardening_programs + __hardening_permissions }}
   vars:
     __hardening_node_state: "{{ __hardening_compare_result.stdout | from_json }}"
     __hardening_files:
@@ -35,9 +35,12 @@
       - path: /etc/systemd/system/{{ __hardening_updates_unit }}.service.d/50-cluster.conf
         content: "{{ lookup('cluster.core.template', __hardening_family ~ '/updates-service.conf.j2') }}"
         state: "{{ 'present' if hardening_updates['enabled'] else 'absent' }}"
-    __hardening_restart_program: >-
+      - {path: /etc/cluster/updates.json, content: "{{ hardening_turn | to_json }}\n"}
+      - {path: /etc/cluster/needed-units, content: "{{ hardening_turn['units'] | join(' ') }}\n"}
+    __hardening_programs: >-
       {{ lookup('cluster.core.program', 'hardening.restart_outdated', path=__hardening_program_directory ~ '/restart-outdated')
-         | map('combine', {'mode': '0755', 'state': 'present' if hardening_updates['enabled'] else 'absent'}) | list }}
+         | map('combine', {'mode': '0755', 'state': 'present' if hardening_updates['enabled'] else 'absent'}) | list
+         + lookup('cluster.core.program', 'hardening.await_turn', path=__hardening_program_directory ~ '/await-turn') }}
     __hardening_permissions: >-
       {{ (__hardening_restricted_paths + __hardening_node_state.homes) | map('combine', {'state': 'kept'}) }}
 

@@ -2,10 +2,8 @@ name: shop
 provider: podman
 network: {subnet: 10.89.50.0/24}
 nodes:
-  web1: {}
-  web2: {}
-  web3: {}
-web:
-  shop: {nodes: [web1, web2, web3]}
+  db[1:9]: {}
+databases:
+  main: {nodes: [db1, db2, db3, db4, db5, db6, db7, db8, db9]}
 hardening:
-  updates: {start: "02:00", span: 30m}
+  updates: {start: "02:00", span: 15m}

@@ -8,10 +8,10 @@ import files
 import pytest
 import ssh_client
 
+from cluster_cli.contract.turns import limits
 from cluster_cli.nodes.collect import Program
 from cluster_cli.nodes.sessions import bundle_module
 from cluster_cli.render.cluster import cluster_of
-from cluster_cli.services.hardening.updates import limits
 from cluster_node.base import systemd_bus
 
 DAY = 86400

@@ -1,6 +1,7 @@
 """When service_config starts, reloads or restarts a service, and in which order of nodes."""
 
 import threading
+import time
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -153,3 +154,27 @@ def test_a_new_node_starts_only_after_the_other_nodes_changed_successfully(
     holder.publish(verdict)
     thread.join(5)
     assert (actions, thread.is_alive()) == (expected, False)
+
+
+def test_a_certificate_that_the_node_has_loaded_by_itself_is_no_change(unit, monkeypatch, tmp_path):
+    certificate, config = tmp_path / "certificates/edge/cert.pem", tmp_path / "haproxy.cfg"
+    renewed = tmp_path / "applied/haproxy.renewed"
+    certificate.parent.mkdir(parents=True)
+    monkeypatch.setattr(service_config, "RECORDS", str(renewed.parent))
+    monkeypatch.setattr(service_config, "CERTIFICATES", str(tmp_path / "certificates"))
+    unit.update(InvocationID="1")
+    params = {"service": "haproxy", "config": [str(config), str(certificate.parent)], "restart_config": []}
+    service = service_config.Service(SimpleNamespace(params=params))
+
+    def outdated_after(*paths: Path) -> set[str]:
+        for path in paths:
+            time.sleep(0.02)  # the times of files are coarser than the clock
+            path.write_text(str(time.time()))
+        return service.outdated_lists()
+
+    config.touch()
+    service.record()
+    assert outdated_after(certificate) == {"config"}
+    assert outdated_after(renewed) == set()
+    assert outdated_after(certificate) == {"config"}
+    assert outdated_after(config, renewed) == {"config"}

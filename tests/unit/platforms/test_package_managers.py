@@ -35,6 +35,7 @@ USE_THE_TOOLS = {
 # These files list the unit of automatic updates among the units that must not be interrupted.
 NAME_A_UNIT = {
     "cluster_cli/collections/ansible_collections/cluster/core/plugins/module_utils/units.py",
+    "cluster_node/base/turns.py",
     "cluster_node/hardening/restart_outdated.py",
 }
 # These files explain something that is true only of Debian's tools.

@@ -32,6 +32,8 @@ description:
     other nodes. The action plugin of the same name controls the order.
   - If a running service is not healthy after the change, its previous files are restored, and the service is
     reloaded or restarted. The task still fails. The previous files are saved by M(cluster.core.managed_files).
+  - The options are stored on the node. With them, the node reloads or restarts the service after it has renewed a
+    certificate whose directory is in C(config) or C(restart_config). Nightly updates wait for C(may_restart).
 options:
   service: {description: The systemd unit., type: str, required: true}
   config: {description: Files and directories that the service reads., type: list, elements: path, default: []}
@@ -152,6 +154,12 @@ restart_omitted:
 """
 
 RECORDS = "/run/cluster/applied"
+CERTIFICATES = "/etc/cluster/certificates/"
+DECLARATIONS = os.path.join(ledger.FOLDER, "services")  # cluster_node/base/declared_services.py reads them
+DECLARED_OPTIONS = (
+    *("service", "config", "restart_config", "reload", "canary"),
+    *("check", "may_restart", "before_restart", "healthy", "timeout"),
+)
 DISRUPTIVE_ACTIONS = ("reload", "restart")
 BEFORE_SECONDS = 2  # time limit of the health check that runs before a change; enough for a healthy service
 OLD_PROCESS_SECONDS = 1  # after a reload, processes with the previous configuration may still respond briefly
@@ -216,19 +224,24 @@ class Service:
         A file that changed after the last start or reload counts as not read, even if its checksum equals the
         recorded checksum. The reason is that the service might have read another version in between. If there is
         no record, for example after a reboot, the change times of the files are compared with the start time of
-        the service.
+        the service. The times also decide if the node has renewed a certificate by itself since the record.
         """
         lists = {"config": self.params["config"], "restart": self.params["restart_config"]}
         record, checksums = self.read_record(), self.checksums()
-        if record:
-            read_at = os.stat(self.record_path).st_mtime
-            return {
-                key
-                for key, paths in lists.items()
-                if record.get(key) != checksums[key] or last_change_time(paths) > read_at
-            }
-        started = start_time(self.state)
-        return {key for key, paths in lists.items() if last_change_time(paths, with_folders=True) >= started}
+        read_at = os.stat(self.record_path).st_mtime if record else start_time(self.state)
+        renewed_path = os.path.join(RECORDS, f"{self.name}.renewed")
+        renewed_at = os.stat(renewed_path).st_mtime if os.path.exists(renewed_path) else 0
+
+        def is_outdated(key: str, paths: list[str]) -> bool:
+            renewed = [path for path in paths if path.startswith(CERTIFICATES) and os.path.isdir(path)]
+            if renewed and renewed_at > read_at:
+                others = last_change_time([path for path in paths if path not in renewed], with_folders=True)
+                return others > read_at or last_change_time(renewed) > renewed_at
+            if record:
+                return record.get(key) != checksums[key] or last_change_time(paths) > read_at
+            return last_change_time(paths, with_folders=True) >= read_at
+
+        return {key for key, paths in lists.items() if is_outdated(key, paths)}
 
     def needed_action(self) -> str:
         """Return the action that is needed: none, enable, start, reload or restart."""
@@ -427,6 +440,14 @@ class Service:
         previous_files.discard(previous_files.list_backed_up(self.files()))
         service_health.record_command(self.name, self.params["healthy"])
 
+    def declare(self) -> None:
+        """Store the options of a service that uses a certificate, or that has its own check before a restart."""
+        path = os.path.join(DECLARATIONS, f"{self.name}.json")
+        if self.params.get("may_restart") or any(file.startswith(CERTIFICATES) for file in self.files()):
+            os.makedirs(ledger.FOLDER, mode=0o700, exist_ok=True)
+            os.makedirs(DECLARATIONS, mode=0o700, exist_ok=True)
+            ledger.write_json(path, {option: self.params.get(option) for option in DECLARED_OPTIONS})
+
 
 def main() -> None:
     umask.reset()
@@ -464,6 +485,8 @@ def main() -> None:
         module.exit_json(changed=True)
     if service.state.get("LoadState") == "not-found" and not module.check_mode:
         module.fail_json(msg=f"the unit {service.name} does not exist on this node. Is its package installed?")
+    if not module.check_mode:
+        service.declare()
     action = service.needed_action()
     if service.restart_is_forbidden(action):
         # `cluster plan` must show the restart.

@@ -8,20 +8,16 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from cluster_cli.contract import turns as updates
+from cluster_cli.contract.peers import turn_vars
+from cluster_cli.contract.turns import MIN_SLOT_MINUTES, MINUTES_PER_DAY, Slot, time_of_day, window_minutes
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.services import SERVICES
-from cluster_cli.services.hardening import updates
-from cluster_cli.services.hardening.updates import (
-    MIN_SLOT_MINUTES,
-    MINUTES_PER_DAY,
-    Slot,
-    time_of_day,
-    window_fits_all_slots,
-    window_minutes,
-)
+from cluster_cli.services.hardening.updates import window_fits_all_slots
 from cluster_cli.topology.model import Topology
 
 NAMES = [f"n{number}" for number in range(12)]
+NODES = [f"s{number}" for number in range(130)]
 GROUPS = st.lists(st.lists(st.sampled_from(NAMES), min_size=1, max_size=6, unique=True), max_size=6)
 
 
@@ -37,6 +33,15 @@ def topology(groups: list[list[str]], **settings: Any) -> Topology:
     )
 
 
+def large(sections: dict[str, Any], size: int, sites: int = 1) -> Topology:
+    """Return a topology with these sections, and with the first `size` of NODES spread over the sites."""
+    nodes = {
+        name: {"address": f"10.0.0.{number + 1}", "site": f"site{number % sites}"}
+        for number, name in enumerate(NODES[:size])
+    }
+    return Topology.model_validate({"name": "shop", "nodes": nodes, **sections})
+
+
 def turns(cluster: Topology) -> dict[str, int]:
     return updates.slot_numbers(cluster, SERVICES)
 
@@ -46,7 +51,7 @@ def slots(cluster: Topology) -> dict[str, Slot]:
 
 
 def overlaps(one: Slot, other: Slot) -> bool:
-    return one.begin < other.end and other.begin < one.end
+    return one.night == other.night and one.begin < other.end and other.begin < one.end
 
 
 @given(groups=GROUPS, span=st.integers(180, MINUTES_PER_DAY))
@@ -62,15 +67,12 @@ def test_redundant_nodes_are_never_updated_at_once(groups: list[list[str]], span
 def test_every_slot_is_in_the_window_and_leaves_time_for_a_reboot(groups: list[list[str]], span: int) -> None:
     for slot in slots(topology(groups, span=f"{span}m")).values():
         assert 0 <= slot.begin < slot.end <= span
-        if slot.length > 1:  # validation refuses windows that give shorter slots
-            assert 0 < slot.update_minutes < slot.length
+        assert 0 < slot.update_minutes < slot.length
 
 
 @given(groups=GROUPS, span=st.integers(15, MINUTES_PER_DAY))
-def test_a_valid_window_gives_every_node_enough_time(groups: list[list[str]], span: int) -> None:
-    cluster = topology(groups, span=f"{span}m")
-    fits = all(slot.length >= MIN_SLOT_MINUTES for slot in slots(cluster).values())
-    assert fits is (list(window_fits_all_slots(cluster_of(cluster))) == [])
+def test_any_window_gives_every_node_enough_time(groups: list[list[str]], span: int) -> None:
+    assert all(slot.length >= MIN_SLOT_MINUTES for slot in slots(topology(groups, span=f"{span}m")).values())
 
 
 def test_independent_nodes_update_at_the_same_time() -> None:
@@ -106,10 +108,49 @@ def test_update_times_continue_after_midnight() -> None:
     assert [time_of_day(cluster, slot.begin) for slot in list(slots(cluster).values())[:2]] == ["23:00", "01:00"]
 
 
-def test_too_short_a_window_is_reported_with_the_required_length() -> None:
-    problem = next(window_fits_all_slots(cluster_of(topology([["n0", "n1", "n2"]], span="30m"))))
-    assert "45" in problem.message
-    assert problem.hint == "set `span: 45m` or more"
+def test_a_short_window_spreads_the_turns_over_several_nights() -> None:
+    by_node = slots(topology([["n0", "n1", "n2"]], span="30m"))
+    assert [by_node[name] for name in NAMES[:3]] == [Slot(0, 15, 0, 2), Slot(15, 15, 0, 2), Slot(0, 15, 1, 2)]
+
+
+def test_turns_that_take_more_than_a_week_are_reported_with_the_required_length() -> None:
+    problem = next(window_fits_all_slots(cluster_of(large({"ceph": {"monitors": NODES[:3], "osds": NODES}}, 130))))
+    assert "130 turns" in problem.message
+    assert problem.hint == "set `span: 285m` or more"
+
+
+@pytest.mark.parametrize("size", [17, 20, 21, 43])
+@pytest.mark.parametrize("sites", [1, 3])
+@pytest.mark.parametrize("kind", ["ceph", "hadoop"])
+def test_a_slot_has_nodes_of_one_site_and_no_more_than_a_service_tolerates(
+    kind: str, sites: int, size: int
+) -> None:
+    sections = {
+        "ceph": {"monitors": NODES[:3], "osds": NODES[:size]},
+        "hadoop": {
+            "namenodes": NODES[:2],
+            "datanodes": NODES[:size],
+            "journalnodes": NODES[:3],
+            "coordination": "zk",
+        },
+    }
+    cluster = large({kind: sections[kind]}, size, sites)
+    by_node = slots(cluster)
+    assert list(window_fits_all_slots(cluster_of(cluster))) == []
+    for group in cluster_of(cluster).members():
+        for node in group.nodes:
+            together = [other for other in group.nodes if overlaps(by_node[node], by_node[other])]
+            assert len(together) <= max(1, group.tolerated_failures)
+            assert len({cluster.nodes[other].site for other in together}) == 1
+            asked = turn_vars(cluster_of(cluster), node, ())["groups"]
+            required = {peer for row in asked if not row["may_be_down"] for peer in row["peers"]}
+            assert required >= set(group.nodes) - set(together)
+
+
+def test_a_large_pool_updates_although_a_few_nodes_are_down() -> None:
+    cluster = large({"web": {"shop": {"nodes": NODES}}}, len(NODES))
+    (group,) = turn_vars(cluster_of(cluster), NODES[0], ())["groups"]
+    assert (len(group["peers"]), group["may_be_down"]) == (16, 4)
 
 
 @pytest.mark.parametrize("number", [17, 40, 200])
@@ -142,4 +183,5 @@ def test_databases_are_updated_one_at_a_time() -> None:
 
 
 def test_a_short_window_is_valid_without_updates() -> None:
-    assert list(window_fits_all_slots(cluster_of(topology([["n0", "n1"]], span="15m", enabled=False)))) == []
+    sections = {"ceph": {"monitors": NODES[:3], "osds": NODES}, "hardening": {"updates": {"enabled": False}}}
+    assert list(window_fits_all_slots(cluster_of(large(sections, 130)))) == []
