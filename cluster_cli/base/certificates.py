@@ -56,6 +56,10 @@ class CertificateInfo:
         """Return the time at which renewal becomes due: the start of the last third of the lifetime."""
         return self.ends - self.lifetime / 3
 
+    def is_overdue(self, now: datetime) -> bool:
+        """Return whether less than a quarter of the lifetime is left. The node should have renewed it by then."""
+        return now >= self.ends - self.lifetime / 4
+
     def days_left(self, now: datetime) -> float:
         """Return the number of days until the certificate expires; negative if it has expired."""
         return round((self.ends - now) / timedelta(days=1), 1)

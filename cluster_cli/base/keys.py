@@ -27,6 +27,15 @@ def ssh_private_key() -> str:
     return private.private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()).decode()
 
 
+def rsa_private_key() -> str:
+    """Return an unencrypted RSA key (3072 bits) as PEM. The key is meant to be stored in the vault."""
+    from cryptography.hazmat.primitives.asymmetric import rsa
+    from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
+
+    private = rsa.generate_private_key(public_exponent=65537, key_size=3072)
+    return private.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()).decode()
+
+
 def ecdsa_private_key() -> str:
     """Return an unencrypted ECDSA key (P-256) as PEM. The key is meant to be stored in the vault."""
     from cryptography.hazmat.primitives.asymmetric import ec

@@ -23,8 +23,8 @@ from cluster_cli.commands.options import (
 def command(context: click.Context, cluster: str | None, output: str) -> None:
     """List and renew the TLS certificates of the cluster's services. Without a subcommand, list the certificates.
 
-    `cluster up` creates the certificates, and renews those that are due. A
-    certificate is due for renewal in the last third of its lifetime. The
+    `cluster up` creates the certificates. The nodes renew them by themselves
+    in the last third of their lifetime, for over a year after each `up`. The
     cluster's own certificate authority (CA) issues the certificates. To make
     a client trust the services, import the root certificate of that CA on the
     client.
@@ -88,7 +88,7 @@ def renew(
 ) -> None:
     """Renew the certificates called NAME, even if they are not due. Without NAME, renew all that are due.
 
-    A certificate is due for renewal in the last third of its lifetime. For
+    A certificate is due if its node has not renewed it in time. For
     each renewed certificate, the node creates a new private key. The command
     reloads the services on one node at a time. Then it connects to the
     services, and verifies the certificates that they present.
@@ -203,7 +203,7 @@ def take_offline(cluster: Path, passphrase_file: Path | None, file: Path) -> Non
     (CA) below the root, which is called the issuing CA.
 
     Keep FILE on offline storage. You need FILE again when the issuing CA
-    itself must be renewed. That happens about every sixteen months, and
+    itself must be renewed. That happens about every eighteen months, and
     whenever the cluster needs certificates for a new name or network.
     """
     from cluster_cli.commands.show.passphrase import read_passphrase

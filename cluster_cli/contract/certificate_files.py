@@ -1,6 +1,7 @@
 """Paths of certificates on a node."""
 
 FOLDER = "/etc/cluster/certificates"
+SUCCESSORS = "/var/lib/cluster/successors"  # see cluster_node/certificates/files.py
 BACKUP, MONITORING = "backup", "monitoring"  # names of certificates that several services use
 CA_FILE = f"{FOLDER}/ca.pem"  # the root CA certificate, which services trust
 

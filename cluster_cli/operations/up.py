@@ -376,7 +376,7 @@ def contact_all(run: Run, outcome: Outcome, nodes: Sequence[str]) -> list[str]:
             if row.newly_pinned and row.pinned and not run.workspace.topology.traits.reports_host_keys:
                 run.emit(Step(CONTACT, f"first contact, host key stored: {row.pinned}", row.node, keep=True))
         if run.workspace.inventory.group("certificates") and (
-            warning := tls_authority_of(run.workspace).root_warning()
+            warning := tls_authority_of(run.workspace).warning()
         ):
             run.emit(Step(CONTACT, warning, keep=True))
         contact.refuse_changed_keys(contacts)

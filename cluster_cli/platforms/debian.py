@@ -39,6 +39,7 @@ PACKAGES = {
     "ceph/osd": ("ceph-osd",),
     "ceph/rgw": ("radosgw",),
     "certificates": (CRYPTOGRAPHY,),
+    "certificates/acme": ("acme-tiny", AUTHORITIES, OPENSSL),
     "corosync": ("corosync",),
     "corosync/device": ("corosync-qdevice", OPENSSL),
     "distance": (IPTABLES,),

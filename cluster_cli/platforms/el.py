@@ -35,6 +35,7 @@ PACKAGES = {
     "base/locales": ("glibc-all-langpacks",),
     "base/time_zones": (TIME_ZONES,),
     "certificates": ("python3-cryptography",),
+    "certificates/acme": ("acme-tiny", "openssl"),  # acme-tiny is from EPEL
     "distance": ("iptables-nft",),
     "doorbell": (PYMYSQL,),
     "firewall": (NFTABLES,),
@@ -132,7 +133,7 @@ IMAGE = LabImage(
     ),
     needs_base=True,
 )
-EPEL = {"epel": ("node-exporter", RESTIC)}
+EPEL = {"epel": ("acme-tiny", "node-exporter", RESTIC)}
 # The default versions of release 9 are MariaDB 10.5 and MySQL 8.0.
 STREAMS_9 = {
     "mariadb:10.11": (GALERA, "mariadb", MARIADB_BACKUP, "mariadb-common", "mariadb-server*"),

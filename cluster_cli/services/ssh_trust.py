@@ -26,7 +26,9 @@ from cluster_cli.topology.sources import (
     sources_by_address,
 )
 
-CERTIFICATE_DAYS = 365
+# A run renews a certificate in its last third, so it outlasts the successors of all TLS certificates. Unlike
+# those, it can be revoked.
+CERTIFICATE_DAYS = 1826
 
 
 def ssh_trust_vars(topology: Topology, name: str) -> dict[str, Any]:

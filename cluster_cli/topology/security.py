@@ -19,7 +19,8 @@ from cluster_cli.topology.fields import (
 )
 from cluster_cli.topology.port_ranges import PortOrRange, port_range
 
-CertificateLifetime = Annotated[int, DurationRange("1h", "825d"), PlainSerializer(duration_text)]
+CertificateLifetime = Annotated[int, DurationRange("2m", "825d"), PlainSerializer(duration_text)]
+UnattendedTime = Annotated[int, DurationRange("0s", "400d"), PlainSerializer(duration_text)]
 UpdateWindow = Annotated[int, DurationRange("15m", "1d"), PlainSerializer(duration_text)]
 LOGIN_LIFETIME_RANGE = DurationRange("1m", "30d")
 LoginLifetime = Annotated[int, LOGIN_LIFETIME_RANGE, PlainSerializer(duration_text)]
@@ -98,6 +99,12 @@ class Certificates(Model):
         default=90 * DAY,
         description="Lifetime of certificates. A certificate is renewed in the last third of its lifetime.",
     )
+    unattended: UnattendedTime = Field(
+        default=400 * DAY,
+        description="How long after a `cluster up` the nodes can renew the certificates of the cluster's CA by "
+        "themselves, but at most 53 lifetimes. A stolen node has valid certificates for that long, plus a "
+        "quarter, plus one lifetime. With `0s`, only `cluster up` renews them.",
+    )
     acme: Acme | None = Field(default=None, description="ACME service for frontends with `tls.acme`.")
 
 
@@ -109,7 +116,7 @@ class Updates(Model):
     span: UpdateWindow = Field(
         default=4 * HOUR,
         description="Length of the update window. Within the window, the nodes of a redundant service update "
-        "one after another.",
+        "one after another. If one night is too short for that, they use up to seven.",
     )
     reboot: bool = Field(
         default=False,

@@ -2,6 +2,8 @@
 
 import os
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
 
 from cluster_node.base.files import write_atomically
 from cluster_node.base.validity import validity_periods
@@ -31,8 +33,11 @@ def update(folder: str, path: str, in_use: Sequence[str] = ()) -> None:
 
 
 def rows(paths: Sequence[str]) -> Iterator[Row]:
-    """Yield the start and the end of each certificate's validity period."""
+    """Yield the start and the end of each certificate's validity period, and the end of its last successor's."""
     for path, (not_before, not_after) in validity_periods(paths, TIMEOUT).items():
         name = os.path.basename(os.path.dirname(path))
         yield "certificate_not_before_seconds", {"certificate": name}, not_before
         yield "certificate_not_after_seconds", {"certificate": name}, not_after
+        with suppress(OSError, ValueError):
+            until = int(Path(f"{os.path.dirname(path)}.until").read_text("ascii"))
+            yield "certificate_successors_end_seconds", {"certificate": name}, until

@@ -19,6 +19,7 @@ HELP = {
     "backend_server_up": "Whether a backend server answers this load balancer.",
     "backend_chosen_server": "Server that gets all new connections of a backend.",
     "certificate_not_after_seconds": "End of a certificate's validity period.",
+    "certificate_successors_end_seconds": "When the last successor of a certificate expires.",
     "certificate_not_before_seconds": "Start of a certificate's validity period.",
     "run_started_timestamp_seconds": "Start time of a recent run of the cluster command.",
     "run_seconds": "Duration of a run.",

@@ -1,7 +1,6 @@
 """TLS of load balancers: renewals under load, an ACME service, and invalid certificates."""
 
 import http.client
-import json
 import socket
 import ssl
 from collections.abc import Iterator
@@ -31,6 +30,7 @@ from .support.command import Done, cluster, wait_for
 from .support.data_tier import DRILL
 from .support.faults import kill_server
 from .support.lean import without_hardening
+from .support.pebble import start_pebble
 
 LB1, LB2, WEB = "10.89.122.11", "10.89.122.12", "10.89.122.13"
 NAMES = {LB1: "www1.example.com", LB2: "www2.example.com"}
@@ -287,7 +287,7 @@ def test_an_operator_supplied_certificate_is_validated_and_used(tls: Stack) -> N
 
 def test_both_engines_get_certificates_from_an_acme_service(tls: Stack) -> None:
     """haproxy and nginx answer the challenges of a real ACME service, and use the certificates that it issues."""
-    fetch_root = start_pebble(tls)
+    root = start_pebble(tls, "web1", {name: address for address, name in NAMES.items()})
     text = (tls.folder / "topology.yml").read_text()
     with_acme = text.replace("[www1.example.com]", "[www1.example.com], acme: true")
     (tls.folder / "topology.yml").write_text(
@@ -295,55 +295,12 @@ def test_both_engines_get_certificates_from_an_acme_service(tls: Stack) -> None:
     )
     done = up(tls)
     assert done.code == 0, done
-    context = context_trusting(fetch_root())
+    context = context_trusting(root)
     serials = {address: fetch_serial(context, address, 8443, NAMES[address]) for address in NAMES}
     assert up(tls).json["changed"] == 0
     assert cluster("certs", "renew", "-C", tls.folder, "--force", "edge-public").code == 0
     assert fetch_serial(context, LB1, 8443, NAMES[LB1]) != serials[LB1]
     assert fetch_serial(context, LB2, 8443, NAMES[LB2]) == serials[LB2]
-
-
-def start_pebble(stack: Stack):  # noqa: ANN201
-    """Run the ACME service on web1. Return a function that fetches the service's root certificate."""
-    now = datetime.now(UTC)
-    scope = Scope(frozenset({"pebble"}), frozenset({"10.89.122.0/25"}))
-    external_ca = new_issuing_ca(new_root_ca("acme", now), "acme", scope, now)
-    key = private_key_pem(ec.generate_private_key(ec.SECP256R1()))
-    terms = Terms(frozenset({"pebble"}), frozenset({WEB}), "server", timedelta(days=90))
-    chain = sign(external_ca, signing_request(key, ["pebble"]).decode(), terms, now)
-    (stack.folder / "acme-root.pem").write_text(to_pem([external_ca.root]))
-    config = {
-        "listenAddress": f"{WEB}:14000",
-        "managementListenAddress": "127.0.0.1:15000",
-        "certificate": "/root/pebble.pem",
-        "privateKey": "/root/pebble.key",
-        "httpPort": 80,
-        "tlsPort": 443,
-    }
-    for name, text in {
-        "pebble.pem": chain,
-        "pebble.key": key,
-        "pebble.json": json.dumps({"pebble": config}) + "\n",
-    }.items():
-        stack.on("web1", f"cat > /root/{name} <<'END'\n{text}END")
-    stack.on(
-        "web1",
-        "systemd-run --collect --unit=dns pebble-challtestsrv -defaultIPv6 '' -http01 '' -https01 '' "
-        f"-tlsalpn01 '' -dns01 127.0.0.1:8053 -management 127.0.0.1:8055 -defaultIPv4 {LB1} && "
-        "systemd-run --collect --unit=pebble -E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_WFE_NONCEREJECT=0 "
-        "pebble -config /root/pebble.json -dnsserver 127.0.0.1:8053",
-    )
-    fetch = "python3 -c 'import urllib.request as u, ssl, sys; print(u.urlopen(%s).read().decode())'"
-    record = json.dumps({"host": f"{NAMES[LB2]}.", "addresses": [LB2]})
-    add_record = fetch % f'"http://127.0.0.1:8055/add-a", data=b"""{record}"""'
-
-    def is_ready() -> bool:
-        return stack.lab.exec("web1", ["sh", "-c", f"{add_record} && ss -ltn | grep -q :14000"]).returncode == 0
-
-    wait_for("the ACME service", is_ready, 20, every=0.5)
-    return lambda: stack.on(
-        "web1", fetch % '"https://127.0.0.1:15000/roots/0", context=ssl._create_unverified_context()'
-    )
 
 
 def test_no_temporary_key_files_remain(tls: Stack) -> None:

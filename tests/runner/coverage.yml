@@ -191,3 +191,11 @@ Bundles:
     - "`lab.image`"
     - any other service on nodes
     - the archives of Hadoop, Spark and OpenSearch beyond the control machine's cache
+Renewal of certificates:
+  page: certificates
+  uses: Lifetimes of two minutes, with haproxy, Galera, its arbiter and Redis. pebble stands for an ACME service.
+  lacks: [a certificate that really expires in other services, a public ACME service, a node that boots after months]
+Nightly updates:
+  page: hardening
+  uses: The unit for updates with its check of the other nodes. A command replaces the installation.
+  lacks: [the checks of Ceph and OpenSearch, turns over several nights]

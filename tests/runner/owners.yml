@@ -122,4 +122,6 @@ e2e/tls: [certificates, cluster_cli/security/certificates/*, cluster_cli/operati
 e2e/traffic: [load_balancer, haproxy, nginx]
 e2e/tune:
   [cluster_cli/operations/tune/*, cluster_cli/commands/*tune.py, cluster_node/sent/access_times.py, cluster_node/sent/database_load.py]
+e2e/unattended:
+  [certificates, hardening, cluster_node/base/turns.py, cluster_node/base/declared_services.py, cluster_cli/operations/acme_certificates.py]
 e2e/wheel: [./pyproject.toml, cluster_cli/base/paths.py]

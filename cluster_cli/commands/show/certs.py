@@ -15,7 +15,10 @@ def certificates_table(document: Mapping[str, Any]) -> Group:
     rows = [(node, name, *certificate_cells(row)) for node, name, row in certificates]
     header = tuple(Text(name, style="bold") for name in ("node", "certificate", "expires", "days left", "names"))
     return Group(
-        *([Columns([header, *rows], right=(3,))] if rows else []), *issuer_line(document), *problem_lines(document)
+        *([Columns([header, *rows], right=(3,))] if rows else []),
+        *issuer_line(document),
+        *renewal_lines(document),
+        *problem_lines(document),
     )
 
 
@@ -37,6 +40,17 @@ def issuer_line(document: Mapping[str, Any]) -> Iterator[Text]:
     issuers = {row["issuer"] for rows in document["nodes"].values() for row in rows.values() if row["expires"]}
     if issuers:
         yield Text(f"issued by: {', '.join(sorted(issuers))}")
+
+
+def renewal_lines(document: Mapping[str, Any]) -> Iterator[Text]:
+    """Yield how long the nodes renew their certificates, and what that means if a node is lost."""
+    rows = (row for rows in document["nodes"].values() for row in rows.values())
+    if days := sorted(row["renewed_until"][:10] for row in rows if "renewed_until" in row):
+        yield Text(f"the nodes renew them without a command until {days[0]}")
+        yield Text(
+            f"a node that left without being erased has valid certificates until {days[-1]} at most; if it may "
+            "be in other hands, replace the root CA (docs/how-to/certificates.md)"
+        )
 
 
 def problem_lines(document: Mapping[str, Any]) -> Iterator[Text]:

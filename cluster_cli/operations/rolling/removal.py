@@ -208,3 +208,4 @@ def report_remaining(result: Result) -> None:
         name = f"The old machine of {node}" if result.verb == "replace" else node
         tell(f"{name} did not answer, so nothing was removed from it. It still has: {', '.join(units)}.")
         tell(f"  Power it off, and reinstall it before it returns to the network.{warning}")
+        tell("  Its certificates stay valid. If it may be in other hands, see docs/how-to/certificates.md.")

@@ -17,6 +17,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, load_pem_priv
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.keys import ecdsa_private_key
+from cluster_cli.security.certificates.acme_account import load_account_key
 from cluster_cli.security.certificates.external import ExternalCertificate, with_newline
 
 TIMEOUT = timedelta(seconds=90)
@@ -93,13 +94,11 @@ def place_order(service: AcmeService, request: bytes) -> str:
 def log_in(service: AcmeService) -> tuple[Any, Any]:
     """Return a client that is logged in to the account, and the account's key as a JSON Web Key."""
     from acme import client, errors, messages
-    from josepy.jwa import ES256
-    from josepy.jwk import JWKEC
-    from josepy.util import ComparableECKey
+    from josepy.jwk import JWKRSA
 
-    account = JWKEC(key=ComparableECKey(load_private_key(service.account)))
+    account = JWKRSA(key=load_account_key(service.account))
     trusted: Any = str(service.authority) if service.authority else True  # a CA file, or True for the system's CAs
-    network = client.ClientNetwork(account, alg=ES256, user_agent=USER_AGENT, verify_ssl=trusted)
+    network = client.ClientNetwork(account, user_agent=USER_AGENT, verify_ssl=trusted)
     acme_client = client.ClientV2(client.ClientV2.get_directory(service.directory, network), network)
     registration = messages.NewRegistration.from_data(email=service.email, terms_of_service_agreed=True)
     try:
@@ -115,7 +114,7 @@ def load_private_key(text: str) -> ec.EllipticCurvePrivateKey:
     """Load a private key from PEM. Raises ValueError if it is not an ECDSA key."""
     key = load_pem_private_key(text.encode(), password=None)
     if not isinstance(key, ec.EllipticCurvePrivateKey):
-        raise ValueError("the account's key is not an ECDSA key")
+        raise ValueError("the key is not an ECDSA key")
     return key
 
 

@@ -33,7 +33,9 @@ from cluster_cli.base.errors import ClusterError
 
 CLOCK_SKEW = timedelta(minutes=5)
 ROOT_LIFETIME = timedelta(days=3652)
-ISSUING_LIFETIME = timedelta(days=730)
+# An issuing CA is renewed after half of its lifetime. The other half covers the successors that it has signed.
+ISSUING_LIFETIME = timedelta(days=1096)
+IN_LAST_THIRD = "it is in the last third of its lifetime"
 SECOND = timedelta(seconds=1)
 MAX_COMMON_NAME_LENGTH = 64  # RFC 5280 appendix A.1, ub-common-name
 KEY_USAGES = (
@@ -106,7 +108,7 @@ def new_root_ca(cluster: str, now: datetime) -> Authority:
     """Return a new root CA. It has no name constraints, because the cluster's host names can change."""
     key = ec.generate_private_key(ec.SECP384R1())
     subject = distinguished_name(f"{cluster} root authority", cluster)
-    builder = certificate_builder(subject, subject, key.public_key(), now, now + ROOT_LIFETIME)
+    builder = certificate_builder(subject, subject, key.public_key(), now - CLOCK_SKEW, now + ROOT_LIFETIME)
     builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=1), critical=True)
     builder = builder.add_extension(key_usage("key_cert_sign", "crl_sign"), critical=True)
     return Authority(private_key_pem(key), (builder.sign(key, SHA384()),))
@@ -117,7 +119,9 @@ def new_issuing_ca(root: Authority, cluster: str, scope: Scope, now: datetime) -
     key = ec.generate_private_key(ec.SECP256R1())
     subject = distinguished_name(f"{cluster} issuing authority {now:%Y-%m-%d %H:%M}", cluster)
     expires_at = min(now + ISSUING_LIFETIME, root.certificate.not_valid_after_utc)
-    builder = certificate_builder(subject, root.certificate.subject, key.public_key(), now, expires_at)
+    builder = certificate_builder(
+        subject, root.certificate.subject, key.public_key(), now - CLOCK_SKEW, expires_at
+    )
     builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
     builder = builder.add_extension(key_usage("key_cert_sign", "crl_sign"), critical=True)
     builder = builder.add_extension(authority_key_id(root.certificate), critical=False)
@@ -143,15 +147,19 @@ def sign(issuing: Authority, request: str, terms: Terms, now: datetime) -> str:
         raise ClusterError("a key of this type cannot be certified", hint="use an ECDSA key")
     common_name = next(iter([*sorted(terms.names), *sorted(terms.addresses)]))
     subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name[:MAX_COMMON_NAME_LENGTH])])
-    builder = certificate_builder(
-        subject, issuing.certificate.subject, key, now, expiry_time(issuing, now, terms.life)
-    )
+    validity = now - backdating(terms.life), expiry_time(issuing, now, terms.life)
+    builder = certificate_builder(subject, issuing.certificate.subject, key, *validity)
     builder = builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
     builder = builder.add_extension(key_usage("digital_signature"), critical=True)
     builder = builder.add_extension(x509.ExtendedKeyUsage(sorted_purposes(terms.usage)), critical=False)
     builder = builder.add_extension(alternative_names(terms), critical=False)
     builder = builder.add_extension(authority_key_id(issuing.certificate), critical=False)
     return to_pem((builder.sign(signing_key(issuing), SHA256()), issuing.certificate))
+
+
+def backdating(lifetime: timedelta) -> timedelta:
+    """Return how long before its first use a certificate is valid, for clients whose clocks are behind."""
+    return min(CLOCK_SKEW, timedelta(seconds=lifetime // SECOND // 10))
 
 
 def expiry_time(issuing: Authority, now: datetime, lifetime: timedelta) -> datetime:
@@ -180,7 +188,7 @@ def renewal_reason(chain: str, public_key: str, issuing: Authority, terms: Terms
     if (contents.names, contents.addresses, contents.usage) != (terms.names, terms.addresses, terms.usage):
         return "its names or its usage changed"
     return expiry_reason(
-        contents, expiry_time(issuing, contents.begins + CLOCK_SKEW, terms.life), issuing, terms, now
+        contents, expiry_time(issuing, contents.begins + backdating(terms.life), terms.life), issuing, terms, now
     )
 
 
@@ -197,7 +205,7 @@ def expiry_reason(
     if now >= contents.ends:
         return "it has expired"
     if now >= contents.renewal_time() and contents.ends < expiry_time(issuing, now, terms.life) - SECOND:
-        return "it is in the last third of its lifetime"
+        return IN_LAST_THIRD
     return ""
 
 
@@ -218,8 +226,9 @@ def unusable_reason(issuing: Authority, root: x509.Certificate | None, scope: Sc
 
 
 def is_due_for_renewal(issuing: Authority, now: datetime) -> bool:
-    """Return whether an issuing CA is in the last third of its lifetime, and thus due for renewal."""
-    return now >= describe(issuing.certificate).renewal_time()
+    """Return whether an issuing CA is due for renewal. One that expires with its root is not."""
+    expires = issuing.certificate.not_valid_after_utc
+    return now >= expires - ISSUING_LIFETIME / 2 and expires < issuing.root.not_valid_after_utc
 
 
 def names_not_permitted(certificate: x509.Certificate, scope: Scope) -> list[str]:
@@ -263,16 +272,16 @@ def name_constraints(scope: Scope) -> x509.NameConstraints:
 
 
 def certificate_builder(
-    subject: x509.Name, issuer: x509.Name, key: ec.EllipticCurvePublicKey, now: datetime, expires_at: datetime
+    subject: x509.Name, issuer: x509.Name, key: ec.EllipticCurvePublicKey, begins: datetime, expires_at: datetime
 ) -> x509.CertificateBuilder:
-    """Return a builder for a certificate with a random serial number, valid from five minutes before `now`."""
+    """Return a builder for a certificate with a random serial number."""
     return (
         x509.CertificateBuilder()
         .subject_name(subject)
         .issuer_name(issuer)
         .public_key(key)
         .serial_number(x509.random_serial_number())
-        .not_valid_before(now - CLOCK_SKEW)
+        .not_valid_before(begins)
         .not_valid_after(expires_at)
         .add_extension(x509.SubjectKeyIdentifier.from_public_key(key), critical=False)
     )

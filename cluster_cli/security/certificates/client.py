@@ -7,6 +7,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.hashes import SHA256
 
 from cluster_cli.security.certificates.authority import (
+    CLOCK_SKEW,
     Authority,
     authority_key_id,
     certificate_builder,
@@ -30,7 +31,7 @@ def client_certificate(
         distinguished_name(subject, cluster),
         issuing.certificate.subject,
         key.public_key(),
-        now,
+        now - CLOCK_SKEW,
         expiry_time(issuing, now, lifetime),
     )
     builder = builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)

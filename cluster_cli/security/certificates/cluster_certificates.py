@@ -79,7 +79,9 @@ def certificates_document(
         "cluster": workspace.topology.name,
         "at": timestamp.isoformat(),
         "nodes": {
-            host.name: certificate_rows(host, parse_output(outputs[host.name] or ""), timestamp)
+            host.name: certificate_rows(
+                workspace.topology, host, parse_output(outputs[host.name] or ""), timestamp
+            )
             for host in hosts
             if outputs.get(host.name) is not None
         },

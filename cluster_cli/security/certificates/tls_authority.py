@@ -7,13 +7,12 @@ secret includes a copy of that certificate.
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from cluster_cli.base.certificates import describe, now, to_pem
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.secret_names import TLS_ISSUING, TLS_ROOT
 from cluster_cli.security.certificates.authority import (
-    ISSUING_LIFETIME,
     Authority,
     Scope,
     is_due_for_renewal,
@@ -23,6 +22,7 @@ from cluster_cli.security.certificates.authority import (
 )
 from cluster_cli.security.secrets.store import Secrets
 
+ROOT_WARNING = timedelta(days=730)
 Values = Mapping[str, str]
 
 
@@ -88,7 +88,7 @@ class TlsAuthority:
         until the operator gives them its certificate.
         """
         issuing = self._read(self._values(), TLS_ISSUING)
-        if issuing is None or now() < (expires := issuing.root.not_valid_after_utc) - ISSUING_LIFETIME:
+        if issuing is None or now() < (expires := issuing.root.not_valid_after_utc) - ROOT_WARNING:
             return ""
         return (
             f"the root certificate expires on {expires:%Y-%m-%d}, and clients must then trust a new one; to "

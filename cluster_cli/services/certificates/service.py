@@ -1,26 +1,33 @@
 """Declare the certificate service. Certificates come from the cluster's CA, from ACME, or from the operator."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
-from cluster_cli.base.keys import ecdsa_private_key, password
+from cluster_cli.base.keys import password, rsa_private_key
+from cluster_cli.contract.acme import account_secret, requested_certificates
 from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.contract.secret_names import ACME_ACCOUNT, TLS_ISSUING, TLS_ROOT
 from cluster_cli.contract.service import Cluster, Role, Service, no_items
+from cluster_cli.services.certificates.renewal import renewal_vars
+from cluster_cli.services.certificates.ssh_status import SSH_STATUS
 from cluster_cli.services.certificates.status import STATUS
 from cluster_cli.services.certificates.variables import certificates_vars
 
+RENEWAL_UNITS = ("cluster-renew.timer",)
 
-def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
+
+def on_node_last(cluster: Cluster, node: str, roles: Sequence[Role]) -> Iterator[Role]:
     """Yield the role for nodes whose services need certificates."""
     if variables := certificates_vars(cluster, node):
-        yield Role("certificates", variables, ("certificates",))
+        variables |= renewal_vars(cluster, node, roles)
+        packages = ("certificates", *(["certificates/acme"] if "certificates_acme" in variables else []))
+        yield Role("certificates", variables, packages, controls=RENEWAL_UNITS)
 
 
 CERTIFICATES = Service(
     name="certificates",
     title="Issue certificates",
     roles=("certificates",),
-    on_node=on_node,
+    on_node_last=on_node_last,
     secrets=(
         SecretDeclaration(
             TLS_ROOT,
@@ -36,16 +43,20 @@ CERTIFICATES = Service(
             password,
             needed_names=no_items,
             stages=("certificates",),
-            why_not_rotatable="`cluster up` renews it in the last third of its lifetime",
+            why_not_rotatable="`cluster up` renews it after half of its lifetime",
         ),
         SecretDeclaration(
-            ACME_ACCOUNT,
-            "the cluster's account at the ACME service",
-            ecdsa_private_key,
-            needed_names=lambda topology: [ACME_ACCOUNT] if topology.certificates.acme else [],
-            stages=("load_balancer",),
+            f"{ACME_ACCOUNT}.<key>",
+            "a load balancer's account at the ACME service",
+            rsa_private_key,
+            needed_names=lambda topology: [
+                account_secret(topology, row.balancer) for row in requested_certificates(topology)
+            ],
+            stages=("certificates", "load_balancer"),
             why_not_rotatable="it identifies the account at the ACME service",
+            leak_hint="remove it with `cluster secrets edit`, and `cluster up` creates a new account",
         ),
     ),
-    status=(STATUS,),
+    status=(STATUS, SSH_STATUS),
+    stop_if_removed=RENEWAL_UNITS,
 )

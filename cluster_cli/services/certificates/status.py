@@ -1,7 +1,7 @@
 """Report the certificates on the nodes in `cluster status`, with their expiry dates and warnings."""
 
 from collections.abc import Iterator, Mapping
-from datetime import datetime
+from datetime import UTC, datetime
 from typing import TypedDict
 
 from cluster_cli.base.errors import ClusterError
@@ -10,10 +10,14 @@ from cluster_cli.contract.document import Document
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.limits import WARN_DAYS, WARN_LIFETIME_DIVISOR
 from cluster_cli.contract.status import QueryResults, Status, StatusProblem
+from cluster_cli.contract.successors import notice_seconds
 from cluster_cli.contract.unknown import unknown_nodes
 from cluster_cli.topology.model import Topology
 
-QUERY = "cd /etc/cluster/certificates 2>/dev/null && for n in */; do echo == ${n%/}; cat $n/cert.pem; done; true"
+QUERY = (
+    "cd /etc/cluster/certificates 2>/dev/null && for n in */; do n=${n%/}; echo == $n; cat $n/cert.pem; "
+    "[ ! -e $n.until ] || { echo == $n/until; cat $n.until; }; done; true"
+)
 NOT_ASKED = "unknown, because the node could not be asked"
 
 
@@ -29,6 +33,7 @@ class CertificateRow(TypedDict, total=False):
     begins: str
     expires: str | None
     days_left: float | None
+    renewed_until: str
     warning: str
 
 
@@ -57,9 +62,16 @@ def parse_output(text: str) -> dict[str, str]:
     return {part[0].strip(): part[1] for part in parts if len(part) == 2}
 
 
-def certificate_rows(host: Host, chains: Mapping[str, str], now: datetime) -> Rows:
-    """Return a row for each certificate that a node should have. `chains` has the node's PEM files, by name."""
-    return {name: certificate_row(host.name, name, chains.get(name, ""), now) for name in certificate_names(host)}
+def certificate_rows(topology: Topology, host: Host, files: Mapping[str, str], now: datetime) -> Rows:
+    """Return a row for each certificate that a node should have. `files` is the result of `parse_output`."""
+    rows = {name: certificate_row(host.name, name, files.get(name, ""), now) for name in certificate_names(host)}
+    for name, row in rows.items():
+        if (text := files.get(f"{name}/until", "").strip()).isdigit() and row["expires"]:
+            until = datetime.fromtimestamp(int(text), UTC)
+            row["renewed_until"] = until.isoformat()
+            if (until - now).total_seconds() < notice_seconds(topology) and not row["warning"]:
+                row["warning"] = f"the node can renew it only until {until:%Y-%m-%d}; next: cluster up"
+    return rows
 
 
 def certificate_row(node: str, name: str, chain: str, now: datetime) -> CertificateRow:
@@ -111,7 +123,9 @@ def describe_certificates(answers: QueryResults) -> dict[str, Rows]:
     """Return the certificates of each node that needs any."""
     outcomes = answers.for_query("certificates")
     rows = {
-        host.name: certificate_rows(host, certificates_of(outcomes[host.name]), answers.queried_at)
+        host.name: certificate_rows(
+            answers.topology, host, certificates_of(outcomes[host.name]), answers.queried_at
+        )
         for host in answers.hosts
         if certificate_names(host)
     }
@@ -131,7 +145,7 @@ def problems(_: Topology, document: Document) -> Iterator[StatusProblem]:
         for certificate, row in rows.items():
             if row["warning"] not in ("", NOT_ASKED) and document["nodes"][name]["reachable"]:
                 text = f"{name}: certificate {certificate}: {row['warning']}"
-                yield StatusProblem(text, fix_command(name, certificate, row["days_left"]))
+                yield StatusProblem(text, row["warning"].rpartition("; next: ")[2])
 
 
 STATUS: Status[dict[str, Rows]] = Status(

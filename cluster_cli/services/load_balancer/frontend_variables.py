@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from typing import Any
 
+from cluster_cli.contract.acme import account_secret
 from cluster_cli.contract.certificate_files import folder
 from cluster_cli.services.load_balancer.certificates import certificate_names, certificates_by_host
 from cluster_cli.services.load_balancer.routing import host_entries
@@ -10,14 +11,16 @@ from cluster_cli.services.load_balancer.tls_rules import can_serve_acme_for
 from cluster_cli.topology.fields import IPAddress, host_port, milliseconds
 from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
+from cluster_cli.topology.model import Topology
 
 HTTPS_PORT = 443  # the HSTS header is sent only on this port, because it is useless on others
 
 
 def frontend_vars(
-    owner: str, balancer: LoadBalancer, name: str, addresses: Sequence[IPAddress | str]
+    topology: Topology, owner: str, name: str, addresses: Sequence[IPAddress | str]
 ) -> dict[str, Any]:
     """Return the role variables of a frontend. `owner` is the name of its load balancer."""
+    balancer = topology.load_balancers[owner]
     frontend = balancer.frontends[name]
     host_certificates = certificates_by_host(owner, name, frontend) if balancer.engine == "nginx" else {}
     variables: dict[str, Any] = {
@@ -32,7 +35,9 @@ def frontend_vars(
     }
     variables = {key: value for key, value in variables.items() if value}
     headers = {} if frontend.forwarded_headers else {"forwarded_headers": False}
-    return variables | headers | tls_vars(owner, balancer, name, frontend)
+    tls = tls_vars(owner, balancer, name, frontend)
+    account = {"acme_account": account_secret(topology, owner)} if "acme" in tls else {}
+    return variables | headers | tls | account
 
 
 def rate_limit(frontend: Frontend) -> dict[str, int]:

@@ -32,8 +32,8 @@ def balancer_vars(topology: Topology, name: str, access: Access = NO_PATHS) -> d
         prefix: {
             f"{prefix}_frontends": [
                 frontend_vars(
+                    topology,
                     owner,
-                    balancer,
                     key,
                     frontend_addresses(topology, balancer, name, frontend) or wildcards,
                 )

@@ -21,6 +21,7 @@ from cluster_cli.contract.alerts import (
 from cluster_cli.contract.limits import WARN_DAYS, WARN_LIFETIME_DIVISOR
 from cluster_cli.contract.probes import node_probes
 from cluster_cli.contract.service import Cluster
+from cluster_cli.contract.successors import notice_seconds
 from cluster_cli.services.monitoring.disk import used_fraction
 from cluster_cli.services.monitoring.early_warnings import exhaustion_alerts, unusual_traffic_rules
 from cluster_cli.topology.fields import SECOND
@@ -52,7 +53,7 @@ def rule_groups(cluster: Cluster, monitoring_node: str = "") -> list[dict[str, A
     others = (service for service in cluster.services if service.name != "monitoring")
     declared = {service.name: service.alerts(topology, monitoring) for service in others}
     declarations: dict[str, Iterable[Alert | RecordingRule]] = {
-        "nodes": node_alerts(monitoring),
+        "nodes": node_alerts(topology, monitoring),
         "balancing": declared.pop("load_balancer"),
         "clients": frontend_alerts(topology, monitoring),
         "databases": declared.pop("database"),
@@ -78,7 +79,7 @@ def seconds_until_stale(monitoring: Monitoring) -> int:
     return INTERVALS_UNTIL_STALE * max(15, monitoring.interval_seconds)
 
 
-def node_alerts(monitoring: Monitoring) -> Iterator[Alert]:
+def node_alerts(topology: Topology, monitoring: Monitoring) -> Iterator[Alert]:
     """Yield the alerts that apply to every node."""
     urgent, limits = urgent_seconds(monitoring), monitoring.thresholds
     not_urgent, warning_percent = NON_URGENT_FACTOR * urgent, limits.disk_percent
@@ -153,6 +154,13 @@ def node_alerts(monitoring: Monitoring) -> Iterator[Alert]:
         "critical",
         "certificate <certificate> on <instance> expires soon",
         urgent,
+    )
+    yield Alert(
+        "CertificateRenewalsEnding",
+        f"min by (instance) (cluster_certificate_successors_end_seconds) - time() < {notice_seconds(topology)}",
+        "warning",
+        "<instance> can renew its certificates for only <duration> more",
+        not_urgent,
     )
     yield Alert(
         "ConfigDrift",

@@ -623,6 +623,7 @@ firewall: # every node drops all traffic that this file does not allow
 
 certificates:
   life: 90d # the lifetime of certificates; a certificate is renewed when a third of its lifetime is left
+  unattended: 400d # how long after `cluster up` the nodes can renew them by themselves
   # acme: # an ACME service (RFC 8555), for frontends with `acme: true`
   #   directory: https://acme.example.com/directory
   #   email: ops@example.com

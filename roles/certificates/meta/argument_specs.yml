@@ -61,3 +61,23 @@ argument_specs:
       certificates_life_seconds:
         type: int
         description: Lifetime of a certificate in seconds. A certificate is renewed in the last third of its lifetime.
+      certificates_unattended_seconds:
+        type: int
+        description: How far ahead successors are signed, which the node installs by itself.
+      certificates_timer:
+        type: dict
+        description: When the node renews the certificates that are due.
+        options:
+          calendar: {type: str, required: true, description: A calendar event of systemd.}
+          round_seconds: {type: int, required: true, description: Seconds from one turn of the node to the next.}
+      certificates_acme:
+        type: dict
+        description: >-
+          The C(directory) of the ACME service, the secret with the key of the C(account), the path of the service's
+          C(authority) on the control machine, and the C(names) to order for each certificate. Empty without ACME.
+      certificates_turn:
+        type: dict
+        description: >-
+          What the node checks before it restarts a service. C(groups) has, for each C(title), the C(peers) that it asks over SSH as
+          C(user), and how many C(may_be_down). C(units) must run for the peers to count this C(node) as up. Of every
+          C(nights) nights, which begin at C(window), it uses the one with the number C(night).

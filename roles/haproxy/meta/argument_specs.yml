@@ -78,6 +78,9 @@ argument_specs:
           config:
             type: str
             description: Additional lines for the frontend section.
+          acme_account:
+            type: str
+            description: Name of the secret with the key of the ACME account.
           acme:
             type: bool
             description: Whether the frontend answers ACME challenges (HTTP-01).

@@ -81,6 +81,9 @@ argument_specs:
           config:
             type: str
             description: Additional lines for the server blocks.
+          acme_account:
+            type: str
+            description: Name of the secret with the key of the ACME account.
           acme:
             type: bool
             description: Whether the frontend answers challenges of an ACME service (HTTP-01).

@@ -10,7 +10,7 @@ ssh_trust_host_patterns: "{{ ssh_trust_principals }}"
 ssh_trust_destinations: []
 # Addresses from which this node's user certificate is valid. If the list is empty, it is valid from any address.
 ssh_trust_source_addresses: []
-ssh_trust_certificate_days: 365
+ssh_trust_certificate_days: 1826
 # ID of this node's user certificate. The ID appears in the logs of other nodes.
 ssh_trust_key_id: "{{ ssh_trust_user }} of {{ inventory_hostname }}"
 # Addresses of all nodes. A login as ssh_trust_user is checked for revoked certificates only if it comes from one of these

@@ -281,6 +281,20 @@ CASES: tuple[Case, ...] = (
         {"instance": "db1", "certificate": "monitoring"},
     ),
     Case(
+        "CertificateRenewalsEnding",
+        {
+            'cluster_certificate_successors_end_seconds{instance="db1",certificate="monitoring"}': constant(
+                5_000_000
+            )
+        },
+        {
+            'cluster_certificate_successors_end_seconds{instance="db1",certificate="monitoring"}': constant(
+                6_000_000
+            )
+        },
+        {"instance": "db1"},
+    ),
+    Case(
         "ConfigDrift", *single_series("cluster_file_changed", 1, 0, instance="db1", path="/etc/chrony/chrony.conf")
     ),
     Case(

@@ -1,7 +1,7 @@
 """Tests of the certificates on a node: validity, file permissions, and use by the services."""
 
 import os
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 import client
 import files
@@ -9,9 +9,9 @@ import frontends
 import pytest
 import tls
 
-from cluster_cli.base.certificates import describe, fingerprint, is_key_of, read_chain, split_names
+from cluster_cli.base.certificates import fingerprint, is_key_of, read_chain, split_names
 from cluster_cli.contract.secret_names import TLS_ISSUING
-from cluster_cli.security.certificates.authority import CLOCK_SKEW, Authority, Terms, renewal_reason
+from cluster_cli.security.certificates.authority import IN_LAST_THIRD, Authority, Terms, renewal_reason
 from cluster_cli.security.secrets.store import Secrets
 
 CERT_DIR = "/etc/cluster/certificates"
@@ -54,16 +54,16 @@ def tls_frontends(node):
 def test_every_certificate_is_valid(node, observed):
     chains, public_keys = split_sections(observed["chains"].stdout), split_sections(observed["publics"].stdout)
     authority, now = issuing_authority(node), datetime.now(UTC)
+    life = timedelta(seconds=node.vars["certificates_life_seconds"])
     for row in node.vars["certificates_wanted"]:
         if row["source"] != "authority":
             assert is_key_of(public_keys[row["name"]], read_chain(chains[row["name"]])[0])
             continue
         names, addresses = split_names([*row["names"], *row["addresses"]])
-        description = describe(read_chain(chains[row["name"]])[0])
-        terms = Terms(names, addresses, row["usage"], description.lifetime - CLOCK_SKEW)
+        terms = Terms(names, addresses, row["usage"], life)
         reason = renewal_reason(chains[row["name"]], public_keys[row["name"]], authority, terms, now)
-        # accept a certificate in the last third of its life, because the next `cluster up` renews it
-        assert reason in ("", "it is in the last third of its lifetime"), f"{row['name']}: {reason}"
+        # accept a certificate in the last third of its life, because the node renews it in its next turn
+        assert reason in ("", IN_LAST_THIRD), f"{row['name']}: {reason}"
 
 
 def test_node_trusts_the_root_certificate(node, observed):

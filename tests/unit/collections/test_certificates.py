@@ -15,6 +15,7 @@ from tests.unit.security.certificates.test_authority import NOW, SCOPE, TERMS
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setattr(certificates, "FOLDER", str(tmp_path / "certificates"))
     monkeypatch.setattr(certificates, "FRESH_KEY", str(tmp_path / "%s.key"))
+    monkeypatch.setattr(certificates.successors, "FOLDER", tmp_path / "successors")
     monkeypatch.setattr(certificates.os, "fchown", lambda *_: None)
     monkeypatch.setattr(certificates.ledger, "record_file", lambda _: None)
     return tmp_path / "certificates"
@@ -24,7 +25,10 @@ def install(chains: dict[str, str]) -> None:
     def fail(msg: str) -> None:
         raise ValueError(msg)
 
-    new = [{"name": name, "certificate": chain, "key": None} for name, chain in chains.items()]
+    new = [
+        {"name": name, "certificate": chain, "key": None, "successors": {}, "until": 0}
+        for name, chain in chains.items()
+    ]
     items: dict[str, Any] = {name: {"name": name, "group": "root", "combined": False} for name in chains}
     certificates.install_all(SimpleNamespace(params={"install": new}, fail_json=fail), items)
 

@@ -1,6 +1,7 @@
 """Tests for orders that an ACME service does not fulfil."""
 
 import socket
+from contextlib import nullcontext
 from datetime import timedelta
 from types import SimpleNamespace
 from typing import Any
@@ -10,7 +11,7 @@ import requests
 from acme import challenges, errors, messages
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.base.keys import ecdsa_private_key
+from cluster_cli.base.keys import rsa_private_key
 from cluster_cli.operations import acme_certificates
 from cluster_cli.operations.acme_certificates import RequestedCertificate, order_if_due
 from cluster_cli.security.certificates.acme_order import AcmeService, error_hint, order_certificate
@@ -25,7 +26,7 @@ def closed_service() -> Any:
     """Yield an ACME service on a port that refuses connections."""
     with socket.socket() as reserved:
         reserved.bind(("127.0.0.1", 0))
-        yield AcmeService(f"http://127.0.0.1:{reserved.getsockname()[1]}/directory", ecdsa_private_key())
+        yield AcmeService(f"http://127.0.0.1:{reserved.getsockname()[1]}/directory", rsa_private_key())
 
 
 @pytest.mark.parametrize(
@@ -36,15 +37,30 @@ def test_a_failed_order_stops_the_run_unless_the_old_certificate_suffices(
 ) -> None:
     monkeypatch.setattr(acme_certificates, "acme_certificate", lambda *_: ExternalCertificate(chain({OLD}), ""))
     monkeypatch.setattr(acme_certificates, "acme_service", lambda *_: closed_service)
+    monkeypatch.setattr(acme_certificates, "ordered_by_nodes", lambda *_: [""])
     monkeypatch.setattr(acme_certificates, "now", lambda: NOW + timedelta(days=day))
     steps: list[Any] = []
     run: Any = SimpleNamespace(workspace=None, emit=steps.append)
     if continues:
-        assert not order_if_due(run, run, RequestedCertificate("edge", names), force=False)
+        assert not order_if_due(run, run, RequestedCertificate("edge", names, "edge"), force=False)
         assert "the old certificate is still valid" in str(steps)
     else:
         with pytest.raises(ClusterError, match="issued no certificate"):
-            order_if_due(run, run, RequestedCertificate("edge", names), force=False)
+            order_if_due(run, run, RequestedCertificate("edge", names, "edge"), force=False)
+
+
+@pytest.mark.parametrize(("renewed", "orders"), [((True, True), False), ((True, False), True), ((), True)])
+def test_nothing_is_ordered_if_all_nodes_have_renewed(
+    closed_service: AcmeService, monkeypatch: pytest.MonkeyPatch, renewed: tuple[bool, ...], orders: bool
+) -> None:
+    stored = ExternalCertificate(chain({OLD}, days=1), "")
+    monkeypatch.setattr(acme_certificates, "acme_certificate", lambda *_: stored)
+    monkeypatch.setattr(acme_certificates, "acme_service", lambda *_: closed_service)
+    monkeypatch.setattr(acme_certificates, "ordered_by_nodes", lambda *_: [chain({OLD}) * it for it in renewed])
+    monkeypatch.setattr(acme_certificates, "now", lambda: NOW + timedelta(days=2))
+    run: Any = SimpleNamespace(workspace=None)
+    with pytest.raises(ClusterError, match="issued no certificate") if orders else nullcontext():
+        assert not order_if_due(run, run, RequestedCertificate("edge", (OLD,), "edge"), force=False)
 
 
 def test_an_unreachable_service_is_not_blamed_on_the_load_balancer(closed_service: AcmeService) -> None:

@@ -160,7 +160,14 @@ def test_invalid_output_is_ignored() -> None:
 def test_each_node_is_queried_for_its_own_services() -> None:
     topology = parse(TEXT)
     inventory = render(topology, Access("/t/topology.yml", "", "", "", ""))
-    assert set(node_queries(topology, inventory.host("web1"))) == {"system", "units", "failed", "at_work", "time"}
+    assert set(node_queries(topology, inventory.host("web1"))) == {
+        "system",
+        "units",
+        "failed",
+        "at_work",
+        "time",
+        "ssh_certificates",
+    }
     assert set(node_queries(topology, inventory.host("lb1"))) == {
         "system",
         "units",

@@ -191,9 +191,9 @@ def test_a_certificate_that_expires_with_its_authority_is_kept(issuing: Authorit
     assert renewal_reason(chain, public_key_pem(), issuing, TERMS, late + 25 * DAY) == ""
 
 
-def test_an_issuing_authority_is_due_in_the_last_third_of_its_life(issuing: Authority) -> None:
-    assert not is_due_for_renewal(issuing, NOW + 400 * DAY)
-    assert is_due_for_renewal(issuing, NOW + 500 * DAY)
+def test_an_issuing_authority_is_due_after_half_of_its_life(issuing: Authority) -> None:
+    assert not is_due_for_renewal(issuing, NOW + 547 * DAY)
+    assert is_due_for_renewal(issuing, NOW + 549 * DAY)
 
 
 def test_an_issuing_authority_is_usable_until_it_expires_or_its_scope_changes(
@@ -204,7 +204,7 @@ def test_an_issuing_authority_is_usable_until_it_expires_or_its_scope_changes(
 
     assert reason() == reason(parent=None) == reason(days=500) == ""
     assert reason(Scope(frozenset({"web.shop.internal"}), frozenset({"10.0.0.5/32"}))) == ""
-    assert reason(days=731) == "it has expired"
+    assert reason(days=1097) == "it has expired"
     assert (
         reason(Scope(frozenset({"lb9"}), frozenset({"10.1.0.0/24"})))
         == "it is not allowed to certify 10.1.0.0/24, lb9"

@@ -62,8 +62,21 @@ def test_a_renewal_keeps_the_root(authority: TlsAuthority) -> None:
     assert first.root == later.root == wider.root
 
 
+@pytest.mark.parametrize("day", [0, 540, 560, 1000])
+def test_the_issuing_ca_outlasts_the_successors_that_it_signs(authority: TlsAuthority, day: int) -> None:
+    authority.issuing(NOW)
+    at = NOW + timedelta(days=day)
+    assert authority.issuing(at).certificate.not_valid_after_utc > at + timedelta(days=510)
+
+
+def test_an_issuing_ca_that_expires_with_its_root_is_not_renewed_again(authority: TlsAuthority) -> None:
+    authority.issuing(NOW)
+    late = NOW + ROOT_LIFETIME - timedelta(days=300)
+    assert authority.issuing(late).key == authority.issuing(late + timedelta(days=200)).key
+
+
 def test_the_authority_issues_while_the_root_key_is_offline(authority: TlsAuthority, root_file: Path) -> None:
-    """The issuing CA stays in use even when its renewal is due, which is after two thirds of its lifetime.
+    """The issuing CA stays in use even when its renewal is due, which is after half of its lifetime.
 
     The renewal is not possible, because it needs the root key.
     """
@@ -104,9 +117,9 @@ def test_the_root_can_be_replaced_two_years_before_it_expires(
 ) -> None:
     """A warning appears two years before the root expires. Removing both CAs' secrets then creates a new root."""
     old = authority.issuing().root
-    monkeypatch.setattr(tls_authority, "now", lambda: NOW + ROOT_LIFETIME - ISSUING_LIFETIME - timedelta(days=1))
+    monkeypatch.setattr(tls_authority, "now", lambda: NOW + ROOT_LIFETIME - timedelta(days=731))
     assert authority.root_warning() == ""
-    monkeypatch.setattr(tls_authority, "now", lambda: NOW + ROOT_LIFETIME - ISSUING_LIFETIME + timedelta(days=1))
+    monkeypatch.setattr(tls_authority, "now", lambda: NOW + ROOT_LIFETIME - timedelta(days=729))
     assert "the root certificate expires on" in authority.warning()
     authority.secrets.update(lambda _: {TLS_ROOT: None, TLS_ISSUING: None})
     assert authority.issuing().root != old
@@ -115,7 +128,7 @@ def test_the_root_can_be_replaced_two_years_before_it_expires(
 
 @pytest.mark.usefixtures("root_file")
 @pytest.mark.parametrize(
-    ("scope", "days", "why"), [(WIDER, 0, "it is not allowed to certify lb1"), (SCOPE, 731, "it has expired")]
+    ("scope", "days", "why"), [(WIDER, 0, "it is not allowed to certify lb1"), (SCOPE, 1097, "it has expired")]
 )
 def test_the_error_says_why_the_offline_key_is_needed(
     authority: TlsAuthority, scope: Scope, days: int, why: str

@@ -1,27 +1,32 @@
 """Tests for the certificates of nodes, their warnings, and requests to an ACME service."""
 
 from datetime import UTC, datetime, timedelta
+from typing import Any
 
 import pytest
 from josepy.b64 import b64encode
-from josepy.jwk import JWKEC
-from josepy.util import ComparableECKey
+from josepy.jwk import JWKRSA
 
-from cluster_cli.base.keys import ecdsa_private_key
+from cluster_cli.base.keys import rsa_private_key
+from cluster_cli.base.outcome import Outcome
+from cluster_cli.contract.acme import account_secret
+from cluster_cli.contract.status import QueryResults
 from cluster_cli.operations.acme_certificates import RequestedCertificate, is_due, requested_certificates
 from cluster_cli.operations.renewal import mark_for_renewal
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.hosts import render
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.load import parse
-from cluster_cli.security.certificates.acme_account import thumbprint
-from cluster_cli.security.certificates.acme_order import load_private_key
+from cluster_cli.security.certificates.acme_account import load_account_key, thumbprint
 from cluster_cli.security.certificates.authority import Scope, Terms, new_issuing_ca, new_root_ca, sign
-from cluster_cli.security.certificates.external import ExternalCertificate, acme_secret_name
+from cluster_cli.security.certificates.external import acme_secret_name
 from cluster_cli.services import SERVICES
-from cluster_cli.services.certificates.status import certificate_row, parse_output
+from cluster_cli.services.certificates.renewal import timer
+from cluster_cli.services.certificates.ssh_status import SSH_STATUS
+from cluster_cli.services.certificates.status import certificate_row, certificate_rows, parse_output
 from cluster_cli.services.certificates.variables import ca_scope
 from cluster_cli.services.load_balancer.variables import balancer_vars
+from cluster_cli.topology.model import Topology
 from tests.connections import ACCESS
 from tests.unit.security.certificates.test_authority import request
 
@@ -120,19 +125,75 @@ def test_only_selected_certificates_are_marked_for_renewal() -> None:
 
 
 def test_acme_certificates_have_the_public_names() -> None:
-    assert requested_certificates(parse(TEXT)) == (RequestedCertificate("edge-secure", ("www.example.com",)),)
+    assert requested_certificates(parse(TEXT)) == (
+        RequestedCertificate("edge-secure", ("www.example.com",), "edge"),
+    )
     assert acme_secret_name("edge-secure") == "acme_edge_secure"
 
 
-def test_acme_certificates_are_ordered_when_they_are_due() -> None:
-    current = ExternalCertificate(chain({"www.example.com"}), "")
-    assert is_due(None, ("www.example.com",), NOW)
-    assert not is_due(current, ("www.example.com",), NOW + 59 * DAY)
-    assert is_due(current, ("www.example.com",), NOW + 61 * DAY)
+def test_a_run_orders_a_certificate_that_the_nodes_should_have_renewed() -> None:
+    current = chain({"www.example.com"})
+    assert is_due("", ("www.example.com",), NOW)
+    assert not is_due(current, ("www.example.com",), NOW + 67 * DAY)
+    assert is_due(current, ("www.example.com",), NOW + 68 * DAY)
     assert is_due(current, ("www.example.com", "shop.example.com"), NOW)
 
 
 def test_the_thumbprint_matches_that_of_the_library() -> None:
-    key = ecdsa_private_key()
-    library_key = JWKEC(key=ComparableECKey(load_private_key(key)))
-    assert thumbprint(key) == b64encode(library_key.thumbprint()).decode()
+    key = rsa_private_key()
+    assert thumbprint(key) == b64encode(JWKRSA(key=load_account_key(key)).thumbprint()).decode()
+
+
+def test_load_balancers_share_an_account_only_if_they_share_a_name() -> None:
+    def accounts(**balancers: tuple[list[str], str]) -> dict[str, str]:
+        entries = {
+            name: {"nodes": nodes, "frontends": {"tls": {"bind": 443, "tls": {"names": [host], "acme": True}}}}
+            for name, (nodes, host) in balancers.items()
+        }
+        topology = Topology.model_validate({"name": "shop", "nodes": {"a": {}}, "load_balancers": entries})
+        return {name: account_secret(topology, name) for name in balancers}
+
+    found = accounts(
+        east=(["a"], "www.example.com"), west=(["b"], "www.example.com"), api=(["c", "d"], "api.example.com")
+    )
+    assert found["east"] == found["west"] != found["api"]
+    assert accounts(api=(["d", "c"], "new.example.com"))["api"] == found["api"]
+    assert accounts(api=(["c"], "api.example.com"))["api"] != found["api"], "the removed node has a valid key"
+
+
+@pytest.mark.parametrize(("days", "warns"), [(61, False), (59, True)])
+def test_the_end_of_the_successors_is_announced(days: int, warns: bool) -> None:
+    topology, until = parse(TEXT), NOW + days * DAY
+    answer = parse_output(f"== edge-far\n{chain({'lb1'})}== edge-far/until\n{until.timestamp():.0f}\n")
+    row = certificate_rows(topology, render(topology, ACCESS).host("lb1"), answer, NOW)["edge-far"]
+    assert row["renewed_until"] == until.isoformat()
+    assert row["warning"] == (
+        f"the node can renew it only until {until:%Y-%m-%d}; next: cluster up" if warns else ""
+    )
+
+
+def test_the_end_of_ssh_certificates_is_announced() -> None:
+    line = "        Valid: from 2021-04-01T10:00:00 to {}T10:05:00\n".format
+    texts = {"lb1": line("2026-04-01"), "lb2": line("2026-06-01"), "lb3": ""}
+    outcomes = {node: {SSH_STATUS.part: Outcome(0, text, "")} for node, text in texts.items()}
+    part = SSH_STATUS.describe(QueryResults(parse(TEXT), (), outcomes, NOW))
+    document: Any = {"at": NOW.isoformat(), SSH_STATUS.part: part}
+    assert list(SSH_STATUS.problems(parse(TEXT), document)) == [
+        ("lb1: its SSH certificates are valid only until 2026-04-01", "cluster up")
+    ]
+
+
+@pytest.mark.parametrize(
+    ("life", "calendars"),
+    [
+        ("90d", ["02:00:30", "04:00:30"]),
+        ("7d", ["*:00:00", "*:30:00"]),
+        ("1h", ["*:*:00", "*:*:30"]),
+        ("2m", ["*:*:00/20", "*:*:10/20"]),
+    ],
+)
+def test_redundant_nodes_renew_at_different_times(life: str, calendars: list[str]) -> None:
+    nodes = ["a", "b"]
+    text = {"name": "shop", "nodes": {name: {} for name in nodes}, "web": {"shop": {"nodes": nodes}}}
+    cluster = cluster_of(Topology.model_validate(text | {"certificates": {"life": life}}))
+    assert [timer(cluster, node)["calendar"] for node in nodes] == [f"*-*-* {it}" for it in calendars]

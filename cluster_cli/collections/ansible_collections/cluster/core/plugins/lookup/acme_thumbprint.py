@@ -12,18 +12,18 @@ DOCUMENTATION = """
 name: acme_thumbprint
 author: the cluster maintainers
 extends_documentation_fragment: [cluster.core.secrets]
-short_description: Return the thumbprint of the cluster's ACME account
+short_description: Return the thumbprint of an ACME account
 description:
   - A web server responds to all HTTP-01 challenges of the account with C(TOKEN.THUMBPRINT).
   - The key of the account is created when it is first needed, but not in check mode.
 options:
-  _terms: {description: Not used., required: false}
+  _terms: {description: The name of the secret with the key of the account., required: true}
 """
 
 EXAMPLES = """
 - name: Show the thumbprint
   ansible.builtin.debug:
-    msg: "{{ lookup('cluster.core.acme_thumbprint') }}"
+    msg: "{{ lookup('cluster.core.acme_thumbprint', 'acme_account.edge') }}"
 """
 
 RETURN = """
@@ -34,5 +34,5 @@ _raw: {description: 'The thumbprint, one entry.', type: list, elements: str}
 class LookupModule(SecretsLookup):
     """See the documentation above."""
 
-    def find(self, terms: list[Any]) -> list[Any]:  # noqa: ARG002
-        return [thumbprint(account_key(self.secrets, dry=self.dry_run))]
+    def find(self, terms: list[Any]) -> list[Any]:
+        return [thumbprint(account_key(self.secrets, terms[0], dry=self.dry_run))]

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cluster.core.plugins.module_utils import folders, ledger, umask
+from ansible_collections.cluster.core.plugins.module_utils import folders, ledger, successors, umask
 
 DOCUMENTATION = r"""
 module: certificates
@@ -17,6 +17,7 @@ description:
   - Reads the installed certificates. The control machine decides which of them have to be replaced.
   - For each new certificate, M(cluster.core.signing_requests) creates a private key and a signing request on the
     node. The control machine signs the request. The private key does not leave the node.
+  - Stores the successors of each certificate, which the node installs later by itself.
   - Checks that every certificate matches its key before any file is replaced.
   - In check mode nothing is created. The result lists the certificates that would be issued, with reason and
     expiry date.
@@ -49,6 +50,7 @@ options:
       names: {description: DNS names and their subdomains., type: list, elements: str, required: true}
       networks: {description: Networks in CIDR form., type: list, elements: str, required: true}
   life_seconds: {description: Validity of new certificates in seconds., type: int, required: true}
+  unattended_seconds: {description: How far ahead successors are signed., type: int, default: 0}
   look: {description: Only read the certificates. Set by the action plugin., type: bool, default: false}
   install:
     description: Certificates to install. Set by the action plugin.
@@ -57,7 +59,9 @@ options:
     default: []
     suboptions:
       name: {description: Name of the directory of the certificate., type: str, required: true}
-      certificate: {description: The certificate chain as PEM., type: str, required: true}
+      certificate: {description: 'The certificate chain as PEM, or empty to keep it.', type: str, required: true}
+      successors: {description: 'Their chains, by the Unix time of first use.', type: dict, default: {}}
+      until: {description: The Unix time at which the last successor expires., type: int, default: 0}
       key: {description: 'The private key, if it was not created on the node.', type: str}
   authority: {description: The certificate of the authority. Set by the action plugin., type: str, default: ''}
 notes:
@@ -107,6 +111,8 @@ INSTALL = {
     "name": {"type": "str", "required": True},
     "certificate": {"type": "str", "required": True},
     "key": {"type": "str", "no_log": True},
+    "successors": {"type": "dict", "default": {}},
+    "until": {"type": "int", "default": 0},
 }
 
 
@@ -173,6 +179,8 @@ def installed_state(item: Mapping[str, Any]) -> dict[str, Any]:
     return {
         "certificate": certificate,
         "public": public_key_of(key),
+        "successors": successors.following(item["name"], certificate),
+        "is_ordered": successors.is_ordered(item["name"], certificate),
         "access_is_right": all(has_correct_permissions(item, os.path.join(folder, name)) for name in key_files),
         "combined_is_current": read(combined) == (certificate + key if item["combined"] else ""),
     }
@@ -190,26 +198,52 @@ def write_temp_file(path: str, text: str, mode: int, group: int) -> str:
     return path + ".new"
 
 
-def matching_key(module: AnsibleModule, entry: Mapping[str, Any]) -> str:
+def matching_key(module: AnsibleModule, name: str, certificate: str, key: str = "") -> str:
     """Return the private key of a new certificate. Fail if the certificate does not match the key."""
-    key = entry["key"] or read(FRESH_KEY % entry["name"])
-    if public_key_of(key) != certificate_public_key(entry["certificate"]):
-        module.fail_json(msg=f"no certificate was changed: certificate {entry['name']} does not belong to its key")
+    key = key or read(FRESH_KEY % name)
+    if public_key_of(key) != certificate_public_key(certificate):
+        module.fail_json(msg=f"no certificate was changed: certificate {name} does not belong to its key")
     return key
 
 
+def successor_texts(module: AnsibleModule, entry: Mapping[str, Any]) -> dict[str, str]:
+    """Return the key and the chain of each successor of a certificate, by the time of its first use."""
+    chains = entry["successors"].items()
+    return {start: matching_key(module, f"{entry['name']}@{start}", chain) + chain for start, chain in chains}
+
+
 def install_all(module: AnsibleModule, wanted: Mapping[str, Any]) -> None:
-    """Install the new certificates. Check all of them before any file is replaced."""
-    keys = {entry["name"]: matching_key(module, entry) for entry in module.params["install"]}
-    groups = {name: group_id(module, wanted[name]["group"]) for name in keys}
-    for entry in module.params["install"]:
-        name = entry["name"]
-        install(wanted[name], entry["certificate"], keys[name], groups[name])
+    """Install the new certificates and successors. Check all of them before any file is replaced."""
+    entries = {entry["name"]: entry for entry in module.params["install"]}
+    new = {name: entry for name, entry in entries.items() if entry["certificate"]}
+    keys = {name: matching_key(module, name, entry["certificate"], entry["key"]) for name, entry in new.items()}
+    groups = {name: group_id(module, wanted[name]["group"]) for name in new}
+    following = {name: successor_texts(module, entry) for name, entry in entries.items()}
+    for name, entry in entries.items():
+        if name in new:
+            successors.replace(name, {})  # after an interruption, the node must not install an old successor
+            install(wanted[name], entry["certificate"], keys[name], groups[name])
+        replace_successors(name, following[name], entry["until"])
+        for key_name in (name, *(f"{name}@{start}" for start in following[name])):
+            if os.path.exists(FRESH_KEY % key_name):
+                os.unlink(FRESH_KEY % key_name)
+
+
+def replace_successors(name: str, texts: Mapping[str, str], until: int) -> None:
+    """Store the successors of a certificate behind the installed one, and publish when the last one expires."""
+    installed = "".join(read(os.path.join(FOLDER, name, file)) for file in ("key.pem", "cert.pem"))
+    successors.replace(name, {"0": installed, **texts} if texts else {})
+    path = os.path.join(FOLDER, f"{name}.until")
+    if texts:
+        ledger.record_file(path)
+        os.rename(write_temp_file(path, f"{until}\n", 0o644, 0), path)
+    elif os.path.exists(path):
+        os.unlink(path)
 
 
 def install(item: Mapping[str, Any], certificate: str, key: str, group: int) -> None:
     """Replace all files of a certificate. `group` is the ID of the group that may read the key."""
-    folder, new_key_path = os.path.join(FOLDER, item["name"]), FRESH_KEY % item["name"]
+    folder = os.path.join(FOLDER, item["name"])
     folders.create(folder)
     texts = {"key.pem": key, "cert.pem": certificate}
     texts |= {"combined.pem": certificate + key} if item["combined"] else {}
@@ -222,8 +256,6 @@ def install(item: Mapping[str, Any], certificate: str, key: str, group: int) -> 
         os.rename(temp_path, path)
     if "combined.pem" not in texts and os.path.exists(os.path.join(folder, "combined.pem")):
         os.unlink(os.path.join(folder, "combined.pem"))
-    if os.path.exists(new_key_path):
-        os.unlink(new_key_path)
 
 
 def install_authority(text: str) -> None:
@@ -243,6 +275,7 @@ def main() -> None:
             "wanted": {"type": "list", "elements": "dict", "required": True, "options": OPTIONS},
             "scope": {"type": "dict", "required": True, "options": SCOPE},
             "life_seconds": {"type": "int", "required": True},
+            "unattended_seconds": {"type": "int", "default": 0},
             "look": {"type": "bool", "default": False},
             "install": {"type": "list", "elements": "dict", "default": [], "options": INSTALL},
             "authority": {"type": "str", "default": ""},
@@ -255,8 +288,11 @@ def main() -> None:
             for item in wanted.values():
                 group_id(module, item["group"])  # fail before a key is created
         present = {name: installed_state(item) for name, item in wanted.items()}
-        module.exit_json(changed=False, present=present, authority=read(AUTHORITY))
+        unwanted = successors.unwanted(wanted)
+        module.exit_json(changed=False, present=present, authority=read(AUTHORITY), unwanted=unwanted)
     install_all(module, wanted)
+    for name in successors.unwanted(wanted):
+        replace_successors(name, {}, 0)
     if module.params["authority"]:
         install_authority(module.params["authority"])
     module.exit_json(changed=True)
