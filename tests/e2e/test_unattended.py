@@ -71,7 +71,7 @@ Clients = dict[str, TlsSettings]
 def alone(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """Run a database, a cache and a frontend."""
     folder = lab_folder(tmp_path_factory.mktemp("unattended"))
-    folder.mkdir(exist_ok=True)
+    folder.mkdir(parents=True, exist_ok=True)
     (folder / "acme-root.pem").write_text("none yet\n")
     with running_lab(folder, TOPOLOGY, "--no-verify") as stack:
         yield stack
