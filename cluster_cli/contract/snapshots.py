@@ -1,7 +1,8 @@
 """Snapshots of a service's data. They are backed up and restored like the entries of `backup.files`."""
 
-from cluster_cli.contract.stores import DataStore
+from cluster_cli.contract.stores import DataStore, Unsaved
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.platforms import declared_platform, has_repository
 
 
 class Snapshots(DataStore):
@@ -39,6 +40,19 @@ class Snapshots(DataStore):
     after_stop: str = ""
     after_start: str = ""
     version_query: str = ""
+
+
+def unless_untestable(topology: Topology, store: Snapshots, software: str) -> Snapshots | Unsaved:
+    """Return a store, or `Unsaved` if it is backed up only by default and a backup node lacks its `software`."""
+    nodes = topology.backup.nodes if topology.backup and store.backup is None else ()
+    for node in (node for node in nodes if node in topology.nodes):
+        if (platform := declared_platform(topology, node)) is None:
+            continue
+        is_available = platform.supports if has_repository(topology, node) else platform.has
+        if not all(map(is_available, store.packages)):
+            reason = f"the backup node {node} runs {platform.title}, which has no {software} for restore tests"
+            return Unsaved(store.name, store.kind, store.place, reason)
+    return store
 
 
 def snapshots_by_name(topology: Topology) -> dict[str, Snapshots]:

@@ -37,10 +37,9 @@ def software(topology: Topology) -> Iterator[Software]:
     for name, cache in redis_caches(topology).items():
         engine = cache.engine
         yield Software(("caches", name, "engine"), cache.members, f"redis:{engine}", engine, "use `engine: redis`")
-        is_backed_up = cache.backup is not False and cache.persistence != "off"
-        for i, node in enumerate(topology.backup.nodes if topology.backup and is_backed_up else ()):
-            opt_out, consequence = f"set `caches.{name}.backup: false`", f"{node} cannot test backups of `{name}`"
-            yield Software(("backup", "nodes", i), [node], f"redis/server:{engine}", engine, opt_out, consequence)
+        for i, node in enumerate(topology.backup.nodes if topology.backup and cache.backup else ()):
+            consequence = f"{node} cannot test backups of `{name}`"
+            yield Software(("backup", "nodes", i), [node], f"redis/server:{engine}", engine, "", consequence)
 
 
 def check_names(topology: Topology) -> Iterator[Problem]:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.snapshots import Snapshots
+from cluster_cli.contract.snapshots import Snapshots, unless_untestable
 from cluster_cli.contract.stores import Unsaved
 from cluster_cli.services.caches.variables import redis_caches
 from cluster_cli.topology.fields import mebibytes
@@ -21,7 +21,7 @@ def stores(topology: Topology) -> Iterator[Snapshots | Unsaved]:
         if cache.effective_persistence == "off":
             yield Unsaved(name, "cache", ("caches", name), "it keeps its keys only in memory")
             continue
-        yield Snapshots(
+        store = Snapshots(
             name=name,
             kind="cache",
             place=("caches", name),
@@ -34,6 +34,7 @@ def stores(topology: Topology) -> Iterator[Snapshots | Unsaved]:
             packages=(f"redis/server:{cache.engine}",),
             unused_units=(f"{cache.engine}-server.service",),
         )
+        yield unless_untestable(topology, store, cache.engine)
 
 
 def check_cache_backups(topology: Topology) -> Iterator[Problem]:

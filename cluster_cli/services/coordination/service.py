@@ -16,7 +16,6 @@ from cluster_cli.services.coordination.members import members
 from cluster_cli.services.coordination.rules import RULES
 from cluster_cli.services.coordination.snapshots import (
     check_coordination_backups,
-    software,
     stores,
 )
 from cluster_cli.services.coordination.status import STATUS
@@ -149,7 +148,6 @@ COORDINATION = Service(
     on_node=on_node,
     picture=picture,
     rules=(*RULES, check_coordination_backups),
-    software=software,
     listeners=listeners,
     certificates=certificates,
     secrets=(

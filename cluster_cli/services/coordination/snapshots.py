@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.snapshots import Snapshots
-from cluster_cli.contract.software import Software
+from cluster_cli.contract.snapshots import Snapshots, unless_untestable
+from cluster_cli.contract.stores import Unsaved
 from cluster_cli.services.coordination.engines import ENGINES
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
@@ -11,11 +11,11 @@ from cluster_cli.topology.problems import Problem
 ETCD_VERSION = "ETCDCTL_API=3 etcdctl version | grep API"  # prints, for example, "API version: 3.5"
 
 
-def stores(topology: Topology) -> Iterator[Snapshots]:
+def stores(topology: Topology) -> Iterator[Snapshots | Unsaved]:
     """Yield the store of each service."""
     for name, service in topology.coordination.items():
         engine = ENGINES[service.engine]
-        yield Snapshots(
+        store = Snapshots(
             name=name,
             place=("coordination", name),
             backup=service.backup,
@@ -29,17 +29,7 @@ def stores(topology: Topology) -> Iterator[Snapshots]:
             version_query=ETCD_VERSION if service.engine == "etcd" else "",
             restore_note=f"restart all clients of {name}, because their watches and locks are outdated",
         )
-
-
-def software(topology: Topology) -> Iterator[Software]:
-    """Yield the engine of each backed-up service for the backup nodes, which test its backups."""
-    for name, service in topology.coordination.items():
-        for i, node in enumerate(topology.backup.nodes if topology.backup and service.backup is not False else ()):
-            opt_out, consequence = (
-                f"set `coordination.{name}.backup: false`",
-                f"{node} cannot test backups of `{name}`",
-            )
-            yield Software(("backup", "nodes", i), [node], service.engine, service.engine, opt_out, consequence)
+        yield unless_untestable(topology, store, service.engine)
 
 
 def check_coordination_backups(topology: Topology) -> Iterator[Problem]:

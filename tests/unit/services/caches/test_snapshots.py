@@ -5,7 +5,9 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.contract.snapshots import snapshots_by_name
+from cluster_cli.contract.stores import Unsaved
 from cluster_cli.render.load import TopologyError, parse
+from cluster_cli.services.caches.snapshots import stores
 from cluster_cli.services.caches.variables import redis_vars
 from cluster_cli.topology.model import Topology
 
@@ -37,6 +39,11 @@ def test_the_defaults_keep_the_keys(fields: str, persistence: str, backups: set[
     assert set(snapshots_by_name(topology(fields))) == backups
 
 
-def test_a_backup_node_without_the_engine_is_refused() -> None:
-    with pytest.raises(TopologyError, match=r"bak1 cannot test backups of `sessions`.*sessions\.backup: false"):
-        topology("engine: valkey")
+def test_a_cache_whose_engine_the_backup_node_lacks_is_named() -> None:
+    valkey = topology("engine: valkey")
+    (store,) = stores(valkey)
+    assert isinstance(store, Unsaved)
+    assert "bak1 runs Debian 12, which has no valkey" in store.reason
+    assert set(snapshots_by_name(valkey)) == {"locks"}
+    with pytest.raises(TopologyError, match="bak1 cannot test backups of `sessions`"):
+        topology("engine: valkey, backup: true")
