@@ -1,7 +1,9 @@
 """Files are backed up incrementally from the real server, tested, and restored with the real tar."""
 
+import inspect
 import io
 import os
+import re
 import shutil
 import subprocess
 import tarfile
@@ -11,6 +13,7 @@ from typing import Any
 
 import pytest
 
+from cluster_cli.operations.backups import recovery_sheet
 from cluster_node.backup import file_sets, snapshot_proof
 from cluster_node.backup.backup import FILES, Backup
 from cluster_node.backup_files import main, mount_table
@@ -184,3 +187,15 @@ def test_a_backup_of_an_earlier_release_still_works(
     with tarfile.open(fileobj=io.BytesIO(last_archive(repository))) as tar:
         assert file_sets.verify(node.client, FILE_SET, repository) == {"files": {"n1": len(tar.getnames())}}
     assert not back_up(node, repository).base
+
+
+def test_the_sheet_restores_with_tar_alone(node: DataNode, site: Path, repository: FakeRepository) -> None:
+    full = back_up(node, repository)
+    change(site)
+    target = site.parent / "by-hand"
+    target.mkdir()
+    (target / "changes.tar").write_bytes(repository.content[back_up(node, repository).snapshot])
+    subprocess.run(["tar", "-x"], input=repository.content[full.snapshot], cwd=target, check=True)
+    for line in re.findall(r"(?m)^  (tar -x\S* changes\.tar.*?)(?:   |$)", inspect.getsource(recovery_sheet)):
+        subprocess.run(["sh", "-c", line], cwd=target, check=True)
+    subprocess.run(["diff", "--recursive", "--no-dereference", f"{target}{site}", site], check=True)

@@ -95,3 +95,15 @@ def test_the_error_of_the_program_is_reported(node: DataNode, repository: FakeRe
     node.settings["objects"][NAME]["arguments"] = ["/missing"]
     with pytest.raises(RefusedError, match="n1: .*No such file or directory: '/missing'"):
         file_sets.fetch(node.client, FILE_SET, repository)
+
+
+def test_an_empty_store(node: DataNode, store: FolderStore, repository: FakeRepository) -> None:
+    for path in store.folder.iterdir():
+        path.unlink()
+    for _ in range(2):
+        file_sets.fetch(node.client, FILE_SET, repository)
+    assert snapshot_proof.run_restore_test(node.client, FILE_SET, repository)["entries"] == 0
+    store.put("later", "text")
+    node.step("receive", stdin=last_archive(repository))
+    node.step("put", time.time())
+    assert not store.state()
