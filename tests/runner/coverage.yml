@@ -168,6 +168,10 @@ Fleets:
   page: fleets
   uses: Labs for `fleet up` and `fleet status`. A stand-in for the clusters for `fleet upgrade`, `fleet plan`, the consents and the alerts.
   lacks: [the last four with real clusters]
+Backups of stores:
+  page: backups-of-stores
+  uses: A GlusterFS share and local files, on Debian 12.
+  lacks: ["stores of more than 1 GB or 100,000 files", a killed restore on nodes, access control lists, SELinux]
 Empty machines:
   page: lost-cluster
   uses: A lab that loses all nodes of a database and of etcd, and keeps its backup node.
