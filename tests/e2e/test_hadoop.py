@@ -193,7 +193,7 @@ def test_spark_reads_and_writes_hdfs(hadoop: Stack) -> None:
     if "analyst" not in text:  # a node that only the section `spark` names
         section = "spark: {masters: [analyst], workers: [analyst], clients: [analyst], server_memory: 256m}\n"
         node = "  analyst: {release: trixie}"
-        path.write_text(text.replace("\n\ncoordination:", f"\n{node}\n\ncoordination:") + section)
+        path.write_text(text.replace("\n\nbackup:", f"\n{node}\n\nbackup:") + section)
     run(hadoop, "up", "--no-verify")
     hadoop.on("login", f"echo {' '.join(WORDS)} | {HDFS} dfs -put -f - /tmp/text", SECONDS)
     hadoop.on("analyst", f"cat > /tmp/job.py <<'END'\n{SPARK_JOB}END")

@@ -114,7 +114,8 @@ def test_certificates_near_their_end_are_renewed_while_the_api_is_used(kube: Kub
         kube.run("certs", "renew")
     assert writes.problems == []
     after = kube.run("certs", "-o", "json").json["nodes"]
-    assert min(row["days_left"] for rows in after.values() for row in rows.values()) > 300
+    own = [row for rows in after.values() for name, row in rows.items() if name.startswith("kubernetes-")]
+    assert min(row["days_left"] for row in own) > 300
     served = (
         "openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | openssl x509 -noout -checkend 9000000"
     )

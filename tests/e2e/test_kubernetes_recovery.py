@@ -20,8 +20,7 @@ CONTROL_PLANE, NEW = ["cp1", "cp2", "cp3"], "1.34.3"
 
 @pytest.fixture(scope="module")
 def kube(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Kube]:
-    more = "  backup: true\nbackup: {nodes: [worker2]}\n"
-    with kubernetes_lab(tmp_path_factory.mktemp("kube-recovery"), "kube-recovery", more) as lab:
+    with kubernetes_lab(tmp_path_factory.mktemp("kube-recovery"), "kube-recovery", "") as lab:
         yield lab
 
 
@@ -108,7 +107,7 @@ def test_a_lost_control_plane_is_rebuilt_from_its_backup(kube: Kube) -> None:
 def test_everything_is_rebuilt_from_the_repository_and_the_sheet(kube: Kube, tmp_path: Path) -> None:
     sheet, store, folder = tmp_path / "sheet", tmp_path / "store", kube.stack.folder
     kube.run("backup", "keys", "--print", "--to", sheet)
-    source = f"kube-recovery-worker2:{kube.stack.workspace.host('worker2').vars['backup_store']}"
+    source = f"kube-recovery-bak1:{kube.stack.workspace.host('bak1').vars['backup_store']}"
     subprocess.run(kube.stack.lab.engine.argv("cp", source, str(store)), check=True)
     assert cluster("down", folder, "--yes").code == 0
     folder.rename(tmp_path / "lost")

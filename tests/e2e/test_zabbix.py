@@ -202,7 +202,7 @@ def test_a_removed_node_is_disabled_and_keeps_its_history(zabbix: Watched) -> No
     def apache_items() -> list[dict[str, str]]:
         return list(api.item.get(host=name, search={"key_": "apache."}, startSearch=True))
 
-    zabbix.edit("  web1: {}\n", "  web1: {}\n  old1: {release: bookworm}\n")
+    zabbix.edit("  bak1: {}\n", "  bak1: {}\n  old1: {release: bookworm}\n")
     zabbix.edit("\nweb:\n", f"\nweb:\n{web}")
     zabbix.run("up", "--no-verify")
     zabbix.wait_for_values(api, ["old1"], 0, "apache.requests")

@@ -11,6 +11,9 @@ network:
 nodes:
   cp[1:3]: {}
   worker[1:2]: {}
+  bak1: {}
+
+backup: {nodes: [bak1]} # Kubernetes's objects
 
 load_balancers:
   edge:

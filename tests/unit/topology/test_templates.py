@@ -5,7 +5,9 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.stores import Unsaved
 from cluster_cli.render.load import load, parse
+from cluster_cli.render.stores import declared_stores, unsaved_stores
 from cluster_cli.topology import schema, templates
 from tests.paths import ROOT
 
@@ -38,6 +40,13 @@ def test_templates_are_valid(template: str, tmp_path: Path) -> None:
     assert load(path).name == "my-shop"
     assert path.read_text().splitlines()[0] == schema.HEADER
     assert not {"{name}", "{net}"} & set(path.read_text().split())
+
+
+@pytest.mark.parametrize("template", templates.template_names())
+def test_a_template_backs_up_all_data_that_can_have_a_backup(template: str) -> None:
+    topology = parse(templates.render_template(template, "shop"))
+    never = {store.name for store in declared_stores(topology) if isinstance(store, Unsaved)}
+    assert {store.name for store in unsaved_stores(topology)} == never
 
 
 def test_the_lab_template_matches_the_lab_of_the_checkout() -> None:
