@@ -12,7 +12,7 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.providers.virtual.order import order_for
-from cluster_cli.providers.vsphere.clone import HOST_KEY, config_spec
+from cluster_cli.providers.vsphere.clone import HOST_KEY, added_disks, config_spec
 from cluster_cli.providers.vsphere.provider import VsphereMachines, extra_setting
 
 from .support.data_tier import only_in_drills
@@ -89,7 +89,9 @@ def test_a_copy_of_a_machine_is_not_deleted(site: Site) -> None:
     assert list(all_machines(provider)) == ["shop-web1-copy"]
 
 
-def test_a_disk_that_somebody_added_outlives_the_machine(site: Site) -> None:
+def test_a_disk_that_somebody_added_is_detached_before_the_deletion(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
     site.up()
     provider, path = site.provider, "[LocalDS_0] shop-web1/shop-web1_data.vmdk"
     machine, kinds = provider.machine("web1"), provider.vim.vm.device
@@ -100,11 +102,20 @@ def test_a_disk_that_somebody_added_outlives_the_machine(site: Site) -> None:
     )
     change = kinds.VirtualDeviceSpec(operation="add", fileOperation="create", device=disk)
     provider.session.wait(machine.ReconfigVM_Task(provider.vim.vm.ConfigSpec(deviceChange=[change])))
-    provider.detach_added_disks(machine)
-    kept = [item.key for item in machine.config.hardware.device if isinstance(item, kinds.VirtualDisk)]
-    assert kept == [first.key]
-    provider.destroy(print)
-    assert all_machines(provider) == {}
+    [new] = [
+        it for it in machine.config.hardware.device if isinstance(it, kinds.VirtualDisk) and it.key != first.key
+    ]
+    # The simulator's clones use the template's file. So only the new disk could be the machine's own.
+    assert [it.key for it in added_disks(provider.vim, machine, f"{first.key} {new.key}")] == [first.key]
+    destroyed, destroy = [], provider.vim.VirtualMachine.Destroy_Task
+
+    def record_disks(doomed: Any) -> Any:
+        destroyed.append([it.key for it in doomed.config.hardware.device if isinstance(it, kinds.VirtualDisk)])
+        return destroy(doomed)
+
+    monkeypatch.setattr(provider.vim.VirtualMachine, "Destroy_Task", record_disks)
+    provider.remove(["web1"], print)
+    assert (destroyed, list(all_machines(provider))) == ([[]], ["shop-web2"])
 
 
 def test_a_renamed_machine_is_not_created_again(site: Site) -> None:

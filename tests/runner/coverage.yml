@@ -23,7 +23,7 @@ libvirt:
 vSphere:
   page: virtual-machines
   uses: govmomi's simulator of vCenter 6.5, which ignores the processors and memory of a clone.
-  lacks: [a real vCenter, a machine that boots, placement without DRS]
+  lacks: [a real vCenter, a machine that boots, placement without DRS, a clone with disk files of its own, a machine with snapshots]
 Interfaces of machines:
   page: networks
   uses: A machine whose interfaces are taken over from ifupdown.

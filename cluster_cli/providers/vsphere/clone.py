@@ -38,17 +38,16 @@ def instance_uuid(owner: str, node: str) -> str:
 
 
 def added_disks(vim: Any, machine: Any, own_keys: str) -> list[Any]:
-    """Return the disks that others have attached to a machine.
+    """Return the disks that others have attached to a machine, or have moved out of its directory.
 
     Args:
         own_keys: The machine's setting DISKS_KEY. Without it, only the first disk is from the template.
     """
     disks = [device for device in machine.config.hardware.device if isinstance(device, vim.vm.device.VirtualDisk)]
     keys = own_keys.split() or [str(disk.key) for disk in disks[:1]]
+    folder = machine.config.files.vmPathName.rpartition("/")[0]
     return [
-        disk
-        for disk in disks
-        if str(disk.key) not in keys or not disk.backing.fileName.rpartition("/")[2].startswith(machine.name)
+        disk for disk in disks if str(disk.key) not in keys or disk.backing.fileName.rpartition("/")[0] != folder
     ]
 
 

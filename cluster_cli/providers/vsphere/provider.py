@@ -194,7 +194,7 @@ class VsphereMachines(Hypervisor):
         """Detach the disks that others have attached, because vSphere deletes all disks with their machine."""
         if not (disks := added_disks(self.vim, machine, extra_setting(machine, DISKS_KEY))):
             return
-        if machine.snapshot:
+        if machine.layoutEx.snapshot:
             raise ClusterError(
                 f"{machine.name} was not deleted, because its snapshots hold disks that somebody added",
                 where=", ".join(disk.backing.fileName for disk in disks),
