@@ -1,9 +1,11 @@
 """Require `--start-empty` before a store that has backups starts without its data."""
 
 import json
+import socket
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from shlex import quote
+from urllib.parse import urlsplit
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
@@ -23,6 +25,7 @@ from cluster_node.backup.backup import COPY_KINDS, FILES
 
 ALL = "all"
 PROGRAM_PATH = BACKUP_PROGRAM.split()[-1]
+CONNECT_SECONDS = 5
 NOT_INSTALLED = 99  # an exit code
 Newest = Mapping[str, str]  # the id of the newest backup, by the name of the store
 
@@ -106,9 +109,14 @@ def newest_in_bucket(workspace: Workspace, host: Host) -> Newest | None:
     from cluster_node.backup.backup import parse_snapshots
 
     try:
-        key = secrets_of(workspace).get(backup_repository(host.name))
-        result = store.run_restic(s3.bucket_credentials(workspace)[host.name], key, "snapshots", "--json")
-    except ClusterError:
+        bucket, key = s3.bucket_credentials(workspace)[host.name], backup_repository(host.name)
+        # Perhaps only the nodes reach the bucket, and restic would try for minutes.
+        url = urlsplit(bucket.repository.removeprefix(s3.SCHEME))
+        socket.create_connection(
+            (url.hostname, url.port or socket.getservbyname(url.scheme)), CONNECT_SECONDS
+        ).close()
+        result = store.run_restic(bucket, secrets_of(workspace).get(key), "snapshots", "--json")
+    except (ClusterError, OSError):
         return None
     if result.returncode:
         return {} if "does not exist" in store.restic_error(result) else None

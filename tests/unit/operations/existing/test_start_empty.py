@@ -1,6 +1,9 @@
 """Empty machines do not replace a store that has backups, unless the user says so."""
 
 import json
+import socket
+from subprocess import CompletedProcess
+from types import SimpleNamespace
 
 import pytest
 
@@ -8,11 +11,14 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.paths import ClusterPaths
 from cluster_cli.contract.stores import Directory, Objects
 from cluster_cli.nodes.ssh import CommandResult
+from cluster_cli.operations.backups import s3
+from cluster_cli.operations.backups import store as store_module
 from cluster_cli.operations.existing import start_empty
 from cluster_cli.operations.existing.empty_stores import Machines, empty_stores, probe_arguments
 from cluster_cli.render.load import load, parse
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services import SERVICES
+from cluster_node.backup.backup import Backup
 from tests.paths import ROOT
 
 TOPOLOGY = parse("""
@@ -122,3 +128,26 @@ def test_a_store_is_lost_with_the_nodes_that_keep_it_and_not_with_those_that_rea
     assert stores
     for store in stores:
         assert {node for nodes in store.kept_on or [store.nodes] for node in nodes} <= keepers, store.name
+
+
+@pytest.mark.parametrize(
+    ("code", "error", "expected"),
+    [
+        (0, b"", {"main": "copy"}),
+        (10, b"Fatal: repository does not exist", {}),
+        (1, b"Fatal: Access Denied", None),
+    ],
+)
+def test_the_bucket_of_a_new_backup_node_is_read_from_here(monkeypatch, code, error, expected):
+    copy = Backup(id="copy", database="main", kind="full", at=1, node="n1")
+    monkeypatch.setattr("cluster_node.backup.backup.parse_snapshots", lambda _: ([copy], []))
+    monkeypatch.setattr(start_empty, "secrets_of", lambda _: {"backup_repository.bak1": "key"})
+    monkeypatch.setattr(store_module, "run_restic", lambda *_: CompletedProcess((), code, b"[]", error))
+    host = SimpleNamespace(name="bak1")
+    with socket.socket() as server:
+        server.bind(("127.0.0.1", 0))
+        bucket = s3.Credentials(f"s3:https://127.0.0.1:{server.getsockname()[1]}/backups/shop", "id", "secret")
+        monkeypatch.setattr(s3, "bucket_credentials", lambda _: {"bak1": bucket})
+        assert start_empty.newest_in_bucket(None, host) is None  # nothing listens yet
+        server.listen()
+        assert start_empty.newest_in_bucket(None, host) == expected
