@@ -19,6 +19,7 @@ from cluster_cli.topology.fields import (
     Url,
     duration_text,
 )
+from cluster_cli.topology.monitoring import Receivers
 
 ACCOUNT = "zabbix"  # the system account of the agents and the servers
 WEB_STATUS_PORT = 10060  # where a web server shows its counters to the agent, on loopback
@@ -52,6 +53,11 @@ class ZabbixServer(Model):
     )
     config: ConfigLines | None = Field(
         default=None, description="Your own lines for zabbix_server.conf, such as `CacheSize=256M`."
+    )
+    receivers: Receivers = Field(
+        default={},
+        description="Receivers of notifications, without the kind `config`. Only a lab may omit this field. With "
+        "`none`, the cluster sets up no notifications.",
     )
 
 

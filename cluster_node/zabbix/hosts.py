@@ -230,9 +230,15 @@ def macros(wanted: Row, record: Row) -> dict[str, str]:
 
 def register(api: Any, request: Row, keys: Mapping[str, str], *, dry: bool) -> list[str]:
     """Make the cluster's hosts as requested, and return the changes. With `dry`, only return them."""
-    registry, done = Registry(api, request, keys), []
+    registry = Registry(api, request, keys)
     registry.refuse_conflicts()
-    for text, apply in registry.changes():
+    return apply_changes(registry.changes(), dry=dry)
+
+
+def apply_changes(changes: Iterator[Change], *, dry: bool) -> list[str]:
+    """Apply changes unless `dry` is set, and return their descriptions."""
+    done = []
+    for text, apply in changes:
         if not dry:
             apply()
         done.append(text)

@@ -18,7 +18,8 @@ from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.templates import render_template
 from tests.figures import report
 
-from .conftest import Stack, running_lab
+from .conftest import Stack
+from .support.alert_receiver import Receiver, alerting_lab
 from .support.browser_form import browser_tab
 from .support.command import Done, cluster, wait_for
 from .support.data_tier import only_in_drills
@@ -29,7 +30,8 @@ pytestmark = only_in_drills
 SUBNET = "10.89.187.0/24"
 NET = SUBNET.removesuffix(".0/24")
 URL, WEB1 = f"https://{NET}.100:8443/", "web1.zabbix.internal"
-OWN = "  server: {nodes: [zbx1, zbx2], database: main, through: edge, failover_delay: 10s}\n"
+OWN = re.compile(r"(?m)^  server: .*\n")
+RECEIVERS = f'receivers: {{pager: {{webhook: {{url: "http://{NET}.1:PORT/", token: hook_token}}}}}}'
 EXISTING = f"""\
   existing: {{url: "https://{NET}.11:10443", token: zabbix_token, addresses: [{NET}.11], authority: ca.pem}}
 firewall: {{open: [{{port: 10443, nodes: [zbx1]}}, {{port: 10051, nodes: [zbx1]}}]}}
@@ -115,9 +117,13 @@ def names(rows: list[dict[str, str]]) -> set[str]:
 
 
 @pytest.fixture(scope="module")
-def zabbix(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Watched]:
+def zabbix(tmp_path_factory: pytest.TempPathFactory, receiver: Receiver) -> Iterator[Watched]:
     text = re.sub(r"10\.89\.\d+(?=\.)", NET, render_template("zabbix", "zabbix"))
-    with running_lab(tmp_path_factory.mktemp("zabbix"), text) as stack, pytest.MonkeyPatch.context() as patch:
+    text = text.replace("failover_delay: 10s}", f"failover_delay: 10s, {RECEIVERS}}}")
+    with (
+        alerting_lab(receiver, tmp_path_factory.mktemp("zabbix"), text) as stack,
+        pytest.MonkeyPatch.context() as patch,
+    ):
         patch.setenv("no_proxy", "*")
         (stack.folder / "ca.pem").write_text(stack.on("db1", "cat /etc/cluster/certificates/ca.pem"))
         yield Watched(stack)
@@ -151,7 +157,10 @@ def test_hosts_groups_and_templates_follow_from_the_topology(zabbix: Watched) ->
         zabbix.wait_for_values(api, nodes, time.time() - 120, key)
 
 
-def test_a_stopped_web_server_becomes_a_problem_and_resolves(zabbix: Watched) -> None:
+def test_a_stopped_web_server_becomes_a_problem_and_resolves(zabbix: Watched, receiver: Receiver) -> None:
+    def notifications() -> list[str]:
+        return [text for text in receiver.summaries if text.startswith(WEB1) and "nginx" in text.lower()]
+
     def about_nginx() -> list[str]:
         return [text for text in zabbix.alerts() if text.startswith("web1: ") and "nginx" in text.lower()]
 
@@ -163,9 +172,11 @@ def test_a_stopped_web_server_becomes_a_problem_and_resolves(zabbix: Watched) ->
         wait_for("the problem", about_nginx, 240, every=5)
         report("Zabbix: a stopped web server becomes a problem", time.monotonic() - began, "s")
         print(zabbix.run("alerts", code=1).out)
+        wait_for("a notification", notifications, 60)
     finally:
         zabbix.stack.on("web1", "systemctl start nginx")
     wait_for("the end of the problem", lambda: not about_nginx(), 240, every=5)
+    wait_for("the notification of its end", lambda: notifications().count(notifications()[0]) > 1, 60)
 
 
 def test_values_arrive_after_the_active_server_and_then_the_writer_lose_power(zabbix: Watched) -> None:
@@ -234,7 +245,8 @@ def test_agents_alone_join_the_users_zabbix_and_leave_their_objects_alone(zabbix
     zabbix.secrets.ensure_all({"zabbix_token": lambda: token["token"]})
     zabbix.stack.on("zbx2", "systemctl stop zabbix-server", 120)
     zabbix.stack.on("zbx1", USERS_ZABBIX, 180)
-    zabbix.edit(OWN, "  macros: {CPU.UTIL.CRIT: 99}\n" + EXISTING)
+    (server,) = OWN.findall((zabbix.stack.folder / "topology.yml").read_text())
+    zabbix.edit(server, "  macros: {CPU.UTIL.CRIT: 99}\n" + EXISTING)
     assert "already has the host db2.zabbix.internal" in zabbix.run("up", code=1).err
 
     zabbix.url = f"https://{NET}.11:10443"

@@ -2,17 +2,15 @@
 
 import re
 from collections.abc import Iterator
-from typing import get_args
 
+from cluster_cli.contract.receivers import receiver_problems
 from cluster_cli.contract.service import Cluster
 from cluster_cli.services.monitoring.alerts import PROBE_JOB
 from cluster_cli.topology.fields import SECRET
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.monitoring import Receiver, Severity
-from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
+from cluster_cli.topology.problems import Problem, did_you_mean
 from cluster_cli.topology.receiver_config import SECRET_KEY, config_values, is_reference
 
-KINDS = ("webhook", "email", "slack", "config")
 FIXED_JOBS = ("prometheus", "alertmanager", "haproxy", "blackbox", PROBE_JOB)
 # The paths of the fields that have the type <secret> in Alertmanager's documentation, and of headers with secrets.
 SECRET_FIELD = re.compile(
@@ -23,27 +21,9 @@ SECRET_FIELD = re.compile(
 URL_PASSWORD = re.compile(r"\w+://[^/@\s]*:[^/@\s]+@")
 
 
-def receivers(topology: Topology) -> Iterator[tuple[FieldPath, Receiver]]:
-    """Yield every receiver with its path."""
-    for name, receiver in topology.monitoring.receivers.items() if topology.monitoring else ():
-        yield ("monitoring", "receivers", name), receiver
-
-
-def alerts_reach_somebody(topology: Topology) -> Iterator[Problem]:
-    """Report a cluster other than a lab that has neither a receiver nor `receivers: none`."""
-    monitoring = topology.monitoring
-    if monitoring and "receivers" not in monitoring.model_fields_set and not topology.traits.disposable:
-        hint = "add `receivers` with a webhook, a mailbox or a channel, or write `receivers: none`"
-        yield Problem(("monitoring",), "nobody would be notified of an alert, such as a failed backup", hint)
-
-
-def receivers_have_one_kind(topology: Topology) -> Iterator[Problem]:
-    """Report receivers that do not set exactly one kind of destination."""
-    for path, receiver in receivers(topology):
-        kinds = [f"`{kind}`" for kind in KINDS if getattr(receiver, kind)]
-        if len(kinds) != 1:
-            message = f"has {' and '.join(kinds)}" if kinds else "has no destination"
-            yield Problem(path, message, "set one of `webhook`, `email`, `slack` and `config`")
+def receivers_are_valid(topology: Topology) -> Iterator[Problem]:
+    """Report missing or invalid receivers."""
+    yield from receiver_problems(topology, ("monitoring",), topology.monitoring) if topology.monitoring else ()
 
 
 def configs_have_no_secrets(topology: Topology) -> Iterator[Problem]:
@@ -78,36 +58,6 @@ def job_names_are_free(cluster: Cluster) -> Iterator[Problem]:
             yield Problem(("monitoring", "targets", name), message, "choose another name")
 
 
-def webhooks_have_one_url(topology: Topology) -> Iterator[Problem]:
-    """Report webhooks that do not set exactly one of `url` and `url_secret`."""
-    for path, receiver in receivers(topology):
-        hook = receiver.webhook
-        if hook and (hook.url is None) == (hook.url_secret is None):
-            message = "has two URLs" if hook.url else "has no URL"
-            yield Problem((*path, "webhook"), message, "set either `url` or `url_secret`")
-
-
-def email_credentials_are_safe(topology: Topology) -> Iterator[Problem]:
-    """Report email receivers that have incomplete credentials, or that would send a password without TLS."""
-    for path, receiver in receivers(topology):
-        email = receiver.email
-        if email and (email.user is None) != (email.password is None):
-            missing = "user" if email.password else "password"
-            yield Problem((*path, "email"), f"has no {missing}", f"add `{missing}`, or omit both")
-        elif email and email.password and not email.tls:
-            message = "the password would be sent in plain text"
-            yield Problem((*path, "email", "tls"), message, "remove `tls: false`")
-
-
-def every_severity_has_a_receiver(topology: Topology) -> Iterator[Problem]:
-    """Report each alert severity that is sent to no receiver, unless there are no receivers at all."""
-    received = [severity for _, receiver in receivers(topology) for severity in receiver.severities]
-    for severity in get_args(Severity) if received else ():
-        if severity not in received:
-            message = f"no receiver gets {severity} alerts"
-            yield Problem(("monitoring", "receivers"), message, f"add `{severity}` to a receiver's `severities`")
-
-
 def patience_covers_two_scrapes(topology: Topology) -> Iterator[Problem]:
     """Report a `patience` (the delay before an alert fires) so short that one lost packet can cause an alert."""
     monitoring = topology.monitoring
@@ -134,13 +84,9 @@ def grafana_repository_exists(topology: Topology) -> Iterator[Problem]:
 
 
 RULES = (
-    alerts_reach_somebody,
-    receivers_have_one_kind,
+    receivers_are_valid,
     configs_have_no_secrets,
     targets_are_valid,
-    webhooks_have_one_url,
-    email_credentials_are_safe,
-    every_severity_has_a_receiver,
     patience_covers_two_scrapes,
     grafana_repository_exists,
 )

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.contract.receivers import receiver_problems
 from cluster_cli.services.zabbix.network import SECTION, SERVER
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.platforms import platform_of, release_field
@@ -69,7 +70,17 @@ def check_own_lines(_: Topology, zabbix: Zabbix) -> Iterator[Problem]:
                 yield Problem(path, f"the cluster sets `{key}` itself", "remove the line")
 
 
+def check_receivers(topology: Topology, zabbix: Zabbix) -> Iterator[Problem]:
+    """Report missing or invalid receivers of the cluster's own server."""
+    if not zabbix.server:
+        return
+    yield from receiver_problems(topology, SERVER, zabbix.server)
+    for name in (name for name, receiver in zabbix.server.receivers.items() if receiver.config):
+        hint = "use `webhook`, `email` or `slack`, or set up a media type in Zabbix's front end"
+        yield Problem((*SERVER, "receivers", name, "config"), "only Alertmanager reads this format", hint)
+
+
 def rules(topology: Topology) -> Iterator[Problem]:
     """Report all problems of the section."""
-    for check in (check_form, check_systems, check_database, check_own_lines):
+    for check in (check_form, check_systems, check_database, check_own_lines, check_receivers):
         yield from check(topology, topology.zabbix) if topology.zabbix else ()

@@ -13,6 +13,8 @@ from cluster_cli.topology.databases import DATABASE_PORT
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.monitoring import Receiver
+from cluster_cli.topology.receiver_config import SECRET_KEY
 from cluster_cli.topology.site_pairs import first_site
 from cluster_cli.topology.zabbix import ExistingZabbix, Zabbix, ZabbixServer
 
@@ -40,6 +42,22 @@ def storage(topology: Topology, server: ZabbixServer) -> dict[str, Any]:
     }
 
 
+def receiver_settings(receiver: Receiver) -> dict[str, Any]:
+    """Return a receiver for the program on the servers. `{secret: NAME}` stands for the value of a secret."""
+    row: dict[str, Any] = {"severities": list(receiver.severities), "repeat_seconds": receiver.repeat // SECOND}
+    if hook := receiver.webhook:
+        return row | {"webhook": {"url": hook.url or secret(hook.url_secret), "token": secret(hook.token)}}
+    if slack := receiver.slack:
+        return row | {"slack": {"url": secret(slack.url_secret), "channel": slack.channel or ""}}
+    assert receiver.email
+    return row | {"email": receiver.email.model_dump(mode="json") | {"password": secret(receiver.email.password)}}
+
+
+def secret(name: str | None) -> dict[str, str] | None:
+    """Return a reference to a secret, if there is one."""
+    return {SECRET_KEY: name} if name else None
+
+
 def server_vars(topology: Topology, server: ZabbixServer, node: str) -> dict[str, Any]:
     """Return the variables of the role `zabbix_server`."""
     addresses = address_texts(topology, "cluster")
@@ -53,6 +71,7 @@ def server_vars(topology: Topology, server: ZabbixServer, node: str) -> dict[str
         "zabbix_server_database": storage(topology, server),
         "zabbix_server_failover_seconds": server.failover_delay // SECOND,
         "zabbix_server_config": server.config or "",
+        "zabbix_server_receivers": {name: receiver_settings(row) for name, row in server.receivers.items()},
     }
 
 

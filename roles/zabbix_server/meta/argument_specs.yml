@@ -15,3 +15,8 @@ argument_specs:
       zabbix_server_proxies: {type: list, elements: str, description: Addresses whose header X-Forwarded-For is believed.}
       zabbix_server_failover_seconds: {type: int, description: How long the active server is silent before another takes over.}
       zabbix_server_config: {type: str, description: Further lines for zabbix_server.conf.}
+      zabbix_server_receivers:
+        type: dict
+        description: >-
+          Receivers of notifications by name. Each has severities, repeat_seconds, and one of webhook (url, token), slack (url, channel)
+          and email (to, sender, server, port, tls, user, password). A map with the one key secret stands for that secret's value.

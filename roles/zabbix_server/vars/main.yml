@@ -15,6 +15,11 @@ __zabbix_server_settings:
   authority: "{{ __zabbix_server_authority }}"
   token: "{{ lookup('cluster.core.secret', 'zabbix_api_token') }}"
   admin_password: "{{ lookup('cluster.core.secret', 'zabbix_admin_password') }}"
+__zabbix_server_scripts: >-
+  {{ zabbix_server_config | regex_findall('(?m)^\s*AlertScriptsPath\s*=\s*(\S+)') | last | default('/etc/zabbix/alert.d') }}
+__zabbix_server_notifications:
+  cluster: "{{ zabbix_server_cluster }}"
+  receivers: "{{ lookup('cluster.core.with_secrets', zabbix_server_receivers) }}"
 
 __zabbix_server_first_files:
   - {path: /etc/cluster/zabbix.json, content: "{{ __zabbix_server_settings | to_nice_json }}\n", mode: '0600', secret: true}
@@ -22,6 +27,17 @@ __zabbix_server_first_files:
     content: "{{ lookup('cluster.core.template', 'client.cnf.j2') }}"
     mode: '0600'
     secret: true
+  - path: /etc/zabbix/cluster-receivers.json
+    content: "{{ __zabbix_server_notifications | to_nice_json }}\n"
+    group: zabbix
+    mode: '0640'
+    secret: true
+  - path: "{{ __zabbix_server_scripts }}/cluster-notify"
+    content: |
+      #!/bin/sh
+      # Written by cluster.
+      exec {{ __zabbix_server_command }} notify "$@"
+    mode: '0755'
   - path: /etc/sudoers.d/zabbix
     content: "# Written by cluster. The package's rule for nmap would let the account zabbix become root.\n"
     mode: '0440'
