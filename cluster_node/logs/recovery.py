@@ -4,7 +4,7 @@ On a full disk, rsyslog drops records, leaves partial records in its queues, and
 this program kills rsyslog at its first write error, and delays the restart until the disk has free space.
 
 If a receiver's certificate is invalid, rsyslog never connects to that receiver again, and uses a whole CPU core.
-So this program kills rsyslog in that case too. After the restart, rsyslog tries to connect again.
+So this program kills rsyslog in that case too. After the restart, rsyslog tries again with its whole queue.
 
 Usage: log-recovery disk-full FOLDER    rsyslog runs this when it cannot write
        log-recovery kill FOLDER         rsyslog runs this when it gives up on a receiver

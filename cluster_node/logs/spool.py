@@ -1,14 +1,14 @@
-"""Repair rsyslog's disk queues before rsyslog starts, in case it was killed.
+"""Repair rsyslog's disk queues before rsyslog starts.
 
 A queue consists of numbered files (NAME.00000001 and so on) and an index (NAME.qi). The index has rsyslog's write
-position and read position. Killing rsyslog 8.2302 can cause three problems:
+position and read position. The sender is always stopped by killing it, which can cause three problems:
 
 - The index may point to a file that was already sent and removed. rsyslog would then discard the whole queue.
 - Beyond the write position, a file can have bytes of a record that the index does not count yet. After the
   restart, rsyslog reads that record from the journal again, and writes it over those bytes. If some old bytes
   remained after the newly written record, rsyslog would mistake them for a record, and lose the next real record.
 - rsyslog forgets which of the sent records were not acknowledged, because it tracks that only in memory. So the
-  last records must be sent again.
+  last records must be sent again, even if their file is already deleted (see sent_files.py).
 
 A full disk can also leave an empty index. This program then rebuilds the index from the queue's files.
 
@@ -18,12 +18,17 @@ Usage: log-spool FOLDER
 import os
 import re
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
-RESEND_COUNT = 8  # this many of the last sent records are sent again
+from cluster_node.logs import sent_files
+from cluster_node.logs.sent_files import RECORD_END, RESEND_COUNT
+
 STREAM_MARKER = b"<Obj:1:strm:"
-FIELD = re.compile(rb"^\+(iQueueSize|iCurrFNum|iCurrOffs|strtOffs):2:\d+:(\d+):$", re.MULTILINE)
-RECORD_BEGIN, RECORD_END = b"<Obj:1:msg:1:\n", b">End\n.\n"
+FIELD = re.compile(
+    rb"^\+(iQueueSize|tVars\.disk\.sizeOnDisk|iCurrFNum|iCurrOffs|strtOffs):2:\d+:(\d+):$", re.MULTILINE
+)
+RECORD_BEGIN, SIZE_ON_DISK = b"<Obj:1:msg:1:\n", "tVars.disk.sizeOnDisk"
 PROPERTY = re.compile(rb"\+\w+:\d+:(\d+):")
 STREAM_TEMPLATE = (
     b"<Obj:1:strm:1:\n+iCurrFNum:2:1:0:\n+pszFName:1:%d:%s:\n+iMaxFiles:2:8:10000000:\n+bDeleteOnClose:2:1:%d:\n"
@@ -32,6 +37,7 @@ STREAM_TEMPLATE = (
 )
 HEAD_TEMPLATE = b"<OPB:1:qqueue:1:\n+iQueueSize:2:1:0:\n+tVars.disk.sizeOnDisk:2:%d:%d:\n>End\n.\n"
 READ, WRITE = 1, 2  # values of tOperationsMode
+Position = tuple[int, int]  # the number of a file, and an offset in it
 
 
 def main() -> None:
@@ -39,6 +45,7 @@ def main() -> None:
     for index in sorted(Path(sys.argv[1]).glob("*.qi")):
         try:
             message = repair(index) if index.stat().st_size else rebuild(index)
+            sent_files.relink(index)
         except (OSError, ValueError, KeyError) as error:  # leave the queue as it is; rsyslog tries to use it
             message = f"{index} cannot be read: {error!r}"
         if message:
@@ -50,22 +57,48 @@ def repair(index: Path) -> str:
     head, write_stream, read_stream = index.read_bytes().split(STREAM_MARKER)
     write_fields, read_fields = parse_fields(write_stream), parse_fields(read_stream)
     truncate(index, write_fields[b"iCurrFNum"], write_fields[b"iCurrOffs"])
-    files, first, message = queue_files(index), read_fields[b"iCurrFNum"], ""
-    if first in files:
-        resend_offsets = last_record_offsets(files[first], read_fields[b"iCurrOffs"])
-        offset = min(resend_offsets, default=read_fields[b"iCurrOffs"])
-        head = with_fields(head, iQueueSize=parse_fields(head)[b"iQueueSize"] + len(resend_offsets))
-        read_stream = with_fields(read_stream, iCurrOffs=offset, strtOffs=offset)
+    position, message = (read_fields[b"iCurrFNum"], read_fields[b"iCurrOffs"]), ""
+    if position[0] in sent_files.links(index) | (files := queue_files(index)):
+        head, position = rewind(index, head, position)
     elif files:
         # The index points to a file that was sent and removed, and still counts that file's records. rsyslog
         # reports those records as lost, and corrects the count.
         message = (
             f"queue {index.stem} resumes at file {min(files)}. "
-            f"File {first} was already sent, even if rsyslog reports it as lost"
+            f"File {position[0]} was already sent, even if rsyslog reports it as lost"
         )
-        read_stream = with_fields(read_stream, iCurrFNum=min(files), iCurrOffs=0, strtOffs=0)
+        position = (min(files), 0)
+    read_stream = with_fields(read_stream, iCurrFNum=position[0], iCurrOffs=position[1], strtOffs=position[1])
     replace_file(index, STREAM_MARKER.join((head, write_stream, read_stream)))
+    replace_file(index.with_suffix(".start"), b"%d %d" % position)
     return message
+
+
+def rewind(index: Path, head: bytes, position: Position) -> tuple[bytes, Position]:
+    """Put the last sent records back into a queue. Return the head of the index, and the read position."""
+    resent = last_records(index, position)
+    first, fields = min(resent, default=position), parse_fields(head)
+    restored = sum(sent_files.restore(index, number) for number in range(first[0], position[0] + 1))
+    size = {SIZE_ON_DISK: fields[SIZE_ON_DISK.encode()] + restored}
+    return with_fields(head, iQueueSize=fields[b"iQueueSize"] + len(resent), **size), first
+
+
+def last_records(index: Path, end: Position) -> list[Position]:
+    """Return the positions of the last records before `end` that the previous run of rsyslog has sent."""
+    marker = index.with_suffix(".start")
+    start = tuple(map(int, marker.read_bytes().split())) if marker.exists() else ()
+    files, data, beginnings = sent_files.links(index) | queue_files(index), b"", []
+    first = end[0]
+    while first - 1 in files:
+        first -= 1
+    for number in range(first, end[0] + 1):
+        beginnings.append((len(data), number))
+        data += files[number].read_bytes()[: end[1] if number == end[0] else None]
+    found = []
+    for offset, _ in record_spans(data):
+        beginning, number = max(row for row in beginnings if row[0] <= offset)
+        found.append((number, offset - beginning))
+    return [position for position in found if position >= start][-RESEND_COUNT:]
 
 
 def replace_file(path: Path, content: bytes) -> None:
@@ -77,7 +110,10 @@ def replace_file(path: Path, content: bytes) -> None:
 
 def rebuild(index: Path) -> str:
     """Rebuild a queue's index so that all its records are sent again, and return a message."""
-    files, count, remainder = dict(sorted(queue_files(index).items())), 0, b""
+    index.with_suffix(".start").unlink(missing_ok=True)
+    for number in sent_files.links(index):
+        sent_files.restore(index, number)
+    files, count, remainder = queue_files(index), 0, b""
     for path in files.values():
         data = path.read_bytes()
         records, remainder = complete_records(remainder + data)
@@ -101,13 +137,17 @@ def rebuild(index: Path) -> str:
 
 def complete_records(data: bytes) -> tuple[list[bytes], bytes]:
     """Return the complete records in a part of a queue, and the bytes after the last one."""
-    records, consumed, offset = [], 0, 0
+    spans = list(record_spans(data))
+    return [data[begin:end] for begin, end in spans], data[spans[-1][1] if spans else 0 :]
+
+
+def record_spans(data: bytes) -> Iterator[tuple[int, int]]:
+    """Yield where each complete record in a part of a queue begins and ends."""
+    offset = 0
     while (offset := data.find(RECORD_BEGIN, offset)) >= 0:
         if end := record_end(data, offset):
-            records.append(data[offset:end])
-            consumed = end
+            yield offset, end
         offset = end or offset + 1
-    return records, data[consumed:]
 
 
 def parse_fields(text: bytes) -> dict[bytes, int]:
@@ -136,19 +176,7 @@ def truncate(index: Path, number: int, offset: int) -> None:
 
 def queue_files(index: Path) -> dict[int, Path]:
     """Return the files of a queue by their numbers."""
-    return {int(path.suffix[1:]): path for path in index.parent.glob(f"{index.stem}.[0-9]*")}
-
-
-def last_record_offsets(path: Path, end: int) -> list[int]:
-    """Return the offsets of the last records before `end`, or no offsets if the file starts within a record."""
-    data, offsets, offset = path.read_bytes()[:end], [], 0
-    while offset < end:
-        offsets.append(offset)
-        next_offset = record_end(data, offset)
-        if next_offset is None:
-            return []
-        offset = next_offset
-    return offsets[-RESEND_COUNT:]
+    return sent_files.numbered_files(index.parent, index.stem)
 
 
 def record_end(data: bytes, offset: int) -> int | None:

@@ -101,16 +101,16 @@ def test_a_fault_that_harms_data_meets_the_objectives(shop: Stack, name: str) ->
     ("fault", "fewest", "most"),
     [
         ("queue-full", 1, 400),
-        ("stopped-with-backlog", 0, 128),
-        ("killed-with-backlog", 0, 128),
-        ("receivers-untrusted", 0, 400),
+        ("stopped-with-backlog", 0, 0),
+        ("killed-with-backlog", 0, 0),
+        ("receivers-untrusted", 0, 0),
     ],
 )
 def test_a_sender_loses_only_the_documented_records(shop: Stack, fault: str, fewest: int, most: int) -> None:
     """The client writes 300 records during the fault. Between `fewest` and `most` records may be lost.
 
-    A full queue loses about 80 of them: 40 are written before the cut, 50 fit into the queue, and 128 wait in the
-    sender's window of unacknowledged records.
+    40 are written before the cut, 50 fit into a short queue, and 128 wait in the sender's window of unacknowledged
+    records.
     """
     row = run_forced_drill(shop, f"logs/sender/{fault}", "records of ")
     [lost] = [client["lost"] for client in row["clients"] if client["name"].startswith("records of ")]

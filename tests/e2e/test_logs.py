@@ -16,7 +16,7 @@ from .support.faults import injected_fault
 
 DOWNTIME = 60 if DRILL else 20  # seconds for which a receiver is stopped
 LINES_PER_SECOND = 200 if DRILL else 50
-ARRIVAL_TIMEOUT = 90  # time limit in seconds for all lines to arrive
+ARRIVAL_TIMEOUT = 90  # time limit in seconds for the next line to arrive
 # This program logs numbered lines. Its arguments are a marker text, the number of lines, and the lines per second.
 # It runs as a systemd unit, so that the lines carry a service name.
 # The lines have different lengths, so that a partly overwritten line is visible.
@@ -55,9 +55,11 @@ def wait_for_lines(lab: Stack, receiver: str, marker: str, total: int, max_lost:
     def missing() -> set[int]:
         return expected - stored_lines(lab, receiver, marker)
 
-    start_time = time.monotonic()
+    start_time, fewest = time.monotonic(), total
     while lost := missing():
         examples = sorted(lost)[:5]
+        if len(lost) < fewest:
+            start_time, fewest = time.monotonic(), len(lost)
         if len(lost) <= max_lost and time.monotonic() - start_time > ARRIVAL_TIMEOUT / 3:
             break
         assert time.monotonic() - start_time < ARRIVAL_TIMEOUT, (
@@ -134,6 +136,49 @@ def wait_for_all_queues(lab: Stack, marker: str) -> None:
         ARRIVAL_TIMEOUT,
         every=0.5,
     )
+
+
+def finish_logging(lab: Stack, marker: str, total: int) -> None:
+    """Log `total` lines on web1 as fast as possible."""
+    start_logging(lab, marker, total, 1e9)
+    wait_for("web1 to finish logging its lines", lambda: not is_logging(lab), 120, every=0.5)
+
+
+def test_a_burst_loses_no_line(lab: Stack) -> None:
+    """With the journal of a lab node, journald's default would let 20,000 lines pass."""
+    marker, total = f"mark{time.time_ns()}", 22_000
+    finish_logging(lab, marker, total)
+    for receiver in ("lb1", "lb2"):
+        wait_for_lines(lab, receiver, marker, total)
+
+
+def test_a_restart_keeps_the_lines_that_a_hanging_receiver_has_not_acknowledged(lab: Stack) -> None:
+    """The lines fit into the sender's window, so its queue is empty when it stops."""
+    marker, total = f"mark{time.time_ns()}", 100
+    wait_for_all_queues(lab, marker)
+    lab.on("lb1", "pkill -STOP -x -u cluster-log-receiver rsyslogd")
+    try:
+        finish_logging(lab, marker, total)
+        wait_for_lines(lab, "lb2", marker, total)
+        lab.on("web1", "systemctl stop cluster-log-sender")
+    finally:
+        lab.on("lb1", "pkill -KILL -x -u cluster-log-receiver rsyslogd")
+    assert not stored_lines(lab, "lb1", marker)
+    lab.on("web1", "systemctl start cluster-log-sender")
+    wait_for_lines(lab, "lb1", marker, total)
+    wait_for_all_queues(lab, f"{marker}-again")
+
+
+def test_a_rejected_certificate_loses_no_line(lab: Stack) -> None:
+    marker, total = f"mark{time.time_ns()}", LINES_PER_SECOND * 15
+    restarts = "systemctl show -P NRestarts cluster-log-sender"
+    with injected_fault(lab, "logs/sender/receivers-untrusted", "web1"):
+        start_logging(lab, marker, total)
+        wait_for("web1 to finish logging its lines", lambda: not is_logging(lab), 60, every=0.5)
+        wait_for("the sender to try again", lambda: int(lab.on("web1", restarts)) > 1, 60, every=0.5)
+        assert not stored_lines(lab, "lb1", marker)
+    for receiver in ("lb1", "lb2"):
+        wait_for_lines(lab, receiver, marker, total)
 
 
 KILLS = 24
@@ -297,9 +342,9 @@ def test_the_request_log_of_the_web_server_is_collected(lab: Stack) -> None:
     )
 
     def logged() -> list[str]:
-        return re.findall(
-            rf"{marker}/(\d+)/ HTTP/1.1\" \d", lab.on("lb1", "cat /var/log/cluster/logs/web1/nginx.log")
-        )
+        """Return the requests. A record that was only sent again has its first time, and counts once."""
+        text = lab.on("lb1", "sort -u /var/log/cluster/logs/web1/nginx.log")
+        return re.findall(rf"{marker}/(\d+)/ HTTP/1.1\" \d", text)
 
     lab.on("web1", f'python3 -c "{program.format(0, total)}"')
     wait_for("all requests to appear in the nginx log on lb1", lambda: len(logged()) >= total, 20, every=0.5)

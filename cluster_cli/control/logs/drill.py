@@ -19,8 +19,11 @@ SENDER_CONFIG = "/etc/cluster/logs/sender.conf"
 RECEIVERS_DOWN = {"fault": "cut", "peer_port": LOGS_PORT}
 SHORT_QUEUE = 50  # the test client writes this many records in less than 3 s
 QUEUE_SIZE = r'(queue\.filename="logs_[^"]*" queue\.size=")\d+'  # does not match the queues of security logs
+# Above the mark, rsyslog would read the journal too slowly to fill the queue.
+SHORT_QUEUE_SETTINGS = rf'\g<1>{SHORT_QUEUE}" queue.lightDelayMark="{SHORT_QUEUE}'
+NO_LOGS = "the node's logs reach no receiver until the fault ends"
 PAUSE = {"fault": "wait", "pause": 2}  # long enough for a restart, or for a backlog to build up
-# This command floods the journal. Its unit gets a rate limit below the default, so that journald drops more of the
+# This command floods the journal. Its unit gets a rate limit of its own, so that journald drops most of the
 # useless records before they reach the receivers.
 FLOOD = (
     "systemd-run --quiet --collect --wait --unit=cluster-drill-flood --property=LogRateLimitBurst=500 "
@@ -77,30 +80,30 @@ FAULTS = (
     sender_fault(
         "queue-full",
         f"{{unit}} on {{node}} cannot reach any receiver, and its queues hold only {SHORT_QUEUE} records",
-        combine_requests(edit_sender_config(QUEUE_SIZE, rf"\g<1>{SHORT_QUEUE}"), PAUSE, RECEIVERS_DOWN),
+        combine_requests(edit_sender_config(QUEUE_SIZE, SHORT_QUEUE_SETTINGS), PAUSE, RECEIVERS_DOWN),
         "records that do not fit into the queues will be lost",
     ),
     sender_fault(
         "stopped-with-backlog",
         "{unit} on {node} is stopped while all receivers are unreachable",
         combine_requests(RECEIVERS_DOWN, PAUSE, {"fault": "stop", "units": [SENDER]}),
-        "up to 128 of the node's records can be lost",
+        NO_LOGS,
     ),
     sender_fault(
         "killed-with-backlog",
         "{unit} on {node} crashes while all receivers are unreachable",
         combine_requests(RECEIVERS_DOWN, PAUSE, {"fault": "kill", "units": [SENDER]}),
-        "up to 128 of the node's records can be lost",
+        NO_LOGS,
     ),
     sender_fault(
         "receivers-untrusted",
         "{unit} on {node} rejects the certificates of the receivers",
         edit_sender_config(r"tls\.permittedPeer=\[[^]]*]", 'tls.permittedPeer=["cluster-drill"]'),
-        "records that the node logs during the fault can be lost",
+        NO_LOGS,
     ),
     sender_fault(
         "log-flood",
-        "a service on {node} exceeds the rate limit of journald",
+        "a service on {node} floods the journal",
         {"fault": "run", "words": FLOOD.split()},
         "a few thousand useless records stay in the logs",
     ),

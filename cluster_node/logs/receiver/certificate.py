@@ -1,7 +1,7 @@
 """Check whether the receiver's certificate has expired.
 
-The receiver must close its port before its certificate expires, or logs are lost. A sending node discards its
-queued logs if the receiver presents an expired certificate, but keeps them if the receiver's port is closed.
+The receiver closes its port before its certificate expires. A sender that meets an expired certificate restarts
+again and again, which also delays its records for the other receiver.
 """
 
 import math

@@ -5,7 +5,9 @@ __logs_sender: cluster-log-sender
 __logs_sender_config: /etc/cluster/logs/sender.conf
 __logs_sender_unit: /etc/systemd/system/cluster-log-sender.service
 __logs_sender_program: /usr/local/lib/cluster/log-spool
+__logs_keep_program: /usr/local/lib/cluster/log-keep
 __logs_recovery_program: /usr/local/lib/cluster/log-recovery
+__logs_journal_config: /etc/systemd/journald.conf.d/50-cluster-logs.conf
 
 __logs_receiver: cluster-log-receiver
 __logs_receiver_config: /etc/cluster/logs/receiver.conf

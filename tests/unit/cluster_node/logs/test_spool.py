@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from cluster_node.logs import spool
+from cluster_node.logs import sent_files, spool
 
 
 def record(text: bytes) -> bytes:
@@ -57,30 +57,47 @@ def test_data_after_the_write_position_is_removed(tmp_path: Path) -> None:
     assert {path.name: path.read_bytes() for path in tmp_path.glob("q.0*")} == {"q.00000008": content}
 
 
-@pytest.mark.parametrize(("sent", "again"), [(0, 0), (1, 1), (30, 8)])
+@pytest.mark.parametrize(("sent", "again"), [(0, 0), (1, 1), (170, 160)])
 def test_the_last_sent_records_are_sent_again(tmp_path: Path, sent: int, again: int) -> None:
-    """The repair moves the read position back by up to eight records, so that these are sent again.
+    """The repair moves the read position back by up to 160 records, so that these are sent again.
 
     The text of each record imitates a record boundary. The repair must use the stored length instead of the text
     to find where a record ends.
     """
-    rows = [record(b"%d\n>End\n.\n" % number + record(b"forged")) for number in range(40)]
+    rows = [record(b"%d\n>End\n.\n" % number + record(b"forged")) for number in range(200)]
     offset = len(b"".join(rows[:sent]))
     index = write_queue(
-        tmp_path, {1: b"".join(rows)}, index_content(40 - sent, (1, len(b"".join(rows))), (1, offset))
+        tmp_path, {1: b"".join(rows)}, index_content(200 - sent, (1, len(b"".join(rows))), (1, offset))
     )
     assert spool.repair(index) == ""
     size, _, reads = positions(index.read_bytes())
-    assert size[b"iQueueSize"] == 40 - sent + again
+    assert size[b"iQueueSize"] == 200 - sent + again
     assert reads[b"iCurrOffs"] == len(b"".join(rows[: sent - again]))
 
 
-def test_a_file_that_starts_within_a_record_is_not_changed(tmp_path: Path) -> None:
-    rows = b"rest of a long one:\n>End\n.\n" + record(b"next")
-    content = index_content(0, (2, len(rows)), (2, len(rows)))
-    index = write_queue(tmp_path, {2: rows}, content)
+def test_the_rest_of_a_record_whose_start_is_gone_is_skipped(tmp_path: Path) -> None:
+    rest = b"rest of a long one:\n>End\n.\n"
+    rows = rest + record(b"next")
+    index = write_queue(tmp_path, {2: rows}, index_content(0, (2, len(rows)), (2, len(rows))))
     assert spool.repair(index) == ""
-    assert positions(index.read_bytes())[2][b"iCurrOffs"] == len(rows)
+    assert positions(index.read_bytes())[2][b"iCurrOffs"] == len(rest)
+
+
+def test_records_are_sent_again_from_a_file_that_rsyslog_has_deleted(tmp_path: Path) -> None:
+    row = record(b"x")
+    files = {1: row * 200, 2: row * 200 + row[:9], 3: row[9:] + row * 9}
+    index = write_queue(tmp_path, files, index_content(0, (3, len(files[3])), (3, len(files[3]))))
+    sent_files.keep(index)
+    for number in (1, 2):
+        (tmp_path / f"q.{number:08}").unlink()
+    sent_files.keep(index)
+    assert list(sent_files.links(index)) == [2, 3]
+    for _ in range(2):  # a start that has sent nothing does not move the queue back again
+        assert spool.repair(index) == ""
+        size, _, reads = positions(index.read_bytes())
+        assert (size[b"iQueueSize"], size[b"tVars.disk.sizeOnDisk"]) == (160, 9 + len(files[2]))
+        assert (reads[b"iCurrFNum"], reads[b"iCurrOffs"]) == (2, 50 * len(row))
+        assert (tmp_path / "q.00000002").read_bytes() == files[2]
 
 
 def test_an_empty_index_is_rebuilt_from_the_complete_records(tmp_path: Path) -> None:
