@@ -26,6 +26,10 @@ from cluster_node.opensearch.indexes import Settings
 
 SETTINGS = "/etc/cluster/opensearch/settings.json"
 SETTLE_SECONDS = 600
+NO_MAJORITY = (
+    "OpenSearch finds no majority of its nodes. If most have lost their data, stop cluster-opensearch on all, "
+    "delete /var/lib/cluster-opensearch/several, and run `cluster up --full`; the receivers fill the new index"
+)
 
 
 def status(_: Settings) -> dict[str, Any]:
@@ -66,7 +70,7 @@ def upkeep(settings: Settings, path: str) -> None:
 def healthy(settings: Settings) -> None:
     """Raise RefusedError unless this node is part of a cluster that has a manager."""
     if (state := status(settings)["state"]) != "member":
-        raise RefusedError("OpenSearch finds no majority of its nodes" if state else "OpenSearch does not answer")
+        raise RefusedError(NO_MAJORITY if state else "OpenSearch does not answer")
 
 
 def manager(settings: Settings) -> None:

@@ -33,10 +33,7 @@ RESERVED = (
 def server_settings(topology: Topology, search: LogSearch, node: str) -> dict[str, Any]:
     """Return the content of opensearch.yml."""
     addresses, is_alone = address_texts(topology, "cluster"), len(search.nodes) == 1
-    several = {
-        "discovery.seed_hosts": [addresses[name] for name in search.nodes],
-        "cluster.initial_cluster_manager_nodes": list(search.nodes),
-    }
+    several = {"discovery.seed_hosts": [addresses[name] for name in search.nodes]}
     return {
         "cluster.name": topology.name,
         "node.name": node,
@@ -70,6 +67,7 @@ def role_vars(cluster: Cluster, search: LogSearch, node: str) -> dict[str, Any]:
         "opensearch_memory": search.memory,
         "opensearch_settings": server_settings(topology, search, node),
         "opensearch_members": len(search.nodes),
+        "opensearch_nodes": list(search.nodes),
         "opensearch_replicas": search.replica_count,
         "opensearch_keep_days": keep_days(topology),
         "opensearch_addresses": list(map(str, proxy_addresses(topology, node))),

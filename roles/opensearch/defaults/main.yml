@@ -5,6 +5,7 @@ opensearch_checksum: e53a821b1dde61e93effdc9db32baa3e9d567d8523c31ef9ec74740aef8
 opensearch_memory: 1g
 opensearch_settings: {}
 opensearch_members: 1
+opensearch_nodes: []
 opensearch_replicas: 0
 opensearch_keep_days: 30
 opensearch_addresses: []

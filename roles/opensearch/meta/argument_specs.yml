@@ -9,6 +9,10 @@ argument_specs:
       opensearch_memory: {type: str, description: Java heap.}
       opensearch_settings: {type: dict, description: 'Content of opensearch.yml, with at least C(node.name) and C(path.data).'}
       opensearch_members: {type: int, description: Number of nodes that run OpenSearch.}
+      opensearch_nodes:
+        type: list
+        elements: str
+        description: Names of several nodes. They form a cluster only if all are in the play, and none has been in one.
       opensearch_replicas: {type: int, description: Further copies of each index.}
       opensearch_keep_days: {type: int, description: Days for which records stay in the index.}
       opensearch_addresses: {type: list, elements: str, description: Addresses at which the proxy listens.}

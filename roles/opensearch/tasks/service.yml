@@ -1,4 +1,17 @@
 ---
+- name: Find out whether this node has been in a cluster, and which version it runs
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'opensearch.history') }}"
+    arguments: [look, "{{ __opensearch_home }}"]
+  register: __opensearch_look
+
+- name: Let the nodes form a cluster, because none has been in one
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'opensearch.history') }}"
+    arguments: [first-start]
+  when: __opensearch_is_new and not ansible_check_mode
+  changed_when: true # it runs only until the nodes have joined
+
 - name: Run OpenSearch
   cluster.core.service_config:
     service: cluster-opensearch
@@ -9,7 +22,15 @@
     catch_up: "{{ __opensearch_command }} missing"
     may_restart: "{{ __opensearch_command }} settled"
     in_use: "{{ __opensearch_command }} manager"
+    roll_back: "{{ __opensearch_history['runs'] }}" # another version may have changed the files for good
   register: __opensearch_server
+
+- name: Record that this node is in the cluster
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'opensearch.history') }}"
+    arguments: [joined]
+  when: opensearch_members > 1 and not __opensearch_history['recorded'] and not ansible_check_mode
+  changed_when: true # it runs only once
 
 - name: Write the index template
   cluster.core.run_program:

@@ -11,6 +11,13 @@ __opensearch_upkeep_units: >-
   {{ lookup('cluster.core.template', 'upkeep.conf.j2')
      | cluster.core.metrics_units('cluster-opensearch-upkeep', opensearch_upkeep_seconds) }}
 
+__opensearch_history: "{{ __opensearch_look['stdout'] | from_json }}"
+# A node that was not asked may have been in a cluster.
+__opensearch_is_new: >-
+  {{ opensearch_nodes | length > 1 and opensearch_nodes | difference(ansible_play_hosts) | length == 0
+     and not opensearch_nodes | map('extract', hostvars, ['__opensearch_look', 'stdout']) | map('from_json')
+     | selectattr('joined') | list }}
+
 __opensearch_program_settings:
   node: "{{ opensearch_settings['node.name'] }}"
   members: "{{ opensearch_members }}"
