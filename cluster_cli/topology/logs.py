@@ -4,6 +4,7 @@ from typing import Annotated
 
 from pydantic import Field
 
+from cluster_cli.topology.backup_choice import BackupChoice
 from cluster_cli.topology.base import Model, NodeList
 from cluster_cli.topology.fields import DAY, FilePath, Name, SecretName, Size, TextFormat, Url
 from cluster_cli.topology.log_search import LogRetention, LogSearch
@@ -95,6 +96,7 @@ class Logs(Model):
     search: LogSearch | None = Field(
         default=None, description="An index of the logs in OpenSearch, for fast searches. Default: none."
     )
+    backup: BackupChoice = None
 
     @property
     def is_shipped(self) -> bool:

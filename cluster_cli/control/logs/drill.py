@@ -12,7 +12,8 @@ from cluster_cli.contract.host import Host
 from cluster_cli.control.faults import RESTART, Fault, Request, Victim, combine_requests
 from cluster_cli.control.logs.shipping import shipper_statuses, shipping_problems
 from cluster_cli.runs.run import Run
-from cluster_cli.services.logs.service import SENDER, SHIPPER, SHIPPER_DIRECTORY
+from cluster_cli.services.logs.holdings import SHIPPER
+from cluster_cli.services.logs.service import SENDER, SHIPPER_DIRECTORY
 from cluster_cli.topology.logs import LOGS_PORT
 
 SENDER_CONFIG = "/etc/cluster/logs/sender.conf"

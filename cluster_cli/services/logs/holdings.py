@@ -1,14 +1,14 @@
-"""Declare which fields locate or limit the collected logs."""
+"""Declare which fields locate or limit the collected logs, and their backup."""
 
 import sys
 from collections.abc import Iterator
 
 from cluster_cli.contract.holdings import Holding, Locator
-from cluster_cli.contract.stores import Unsaved
+from cluster_cli.contract.stores import Directory
 from cluster_cli.topology.fields import duration_text, mebibytes
 from cluster_cli.topology.model import Topology
 
-NOT_BACKED_UP = "a backup would keep logs for longer than `keep`, and each receiver has all of them"
+RECEIVER, SHIPPER, LOG_DIRECTORY = "cluster-log-receiver", "cluster-log-shipper", "/var/log/cluster"
 
 
 def holdings(topology: Topology) -> Iterator[Holding]:
@@ -33,7 +33,18 @@ def holdings(topology: Topology) -> Iterator[Holding]:
     yield Holding("logs", "`cluster logs` no longer shows the collected logs", locators)
 
 
-def stores(topology: Topology) -> Iterator[Unsaved]:
-    """Yield the logs, which have no backup."""
-    if topology.logs:
-        yield Unsaved("logs", "history", ("logs",), NOT_BACKED_UP)
+def stores(topology: Topology) -> Iterator[Directory]:
+    """Yield the files of the receivers. `up` need not ask before a new receiver starts without them."""
+    if logs := topology.logs:
+        yield Directory(
+            name="logs",
+            place=("logs",),
+            backup=logs.backup,
+            nodes=logs.nodes,
+            paths=(LOG_DIRECTORY,),
+            shared=False,
+            mounted=False,
+            kept_on=(),
+            units=(*([SHIPPER] if logs.is_shipped else []), RECEIVER),
+            restore_warning="the logs that have arrived since the backup are set aside",
+        )

@@ -8,7 +8,7 @@ from cluster_cli.contract.members import Members
 from cluster_cli.contract.picture import Group, Layer, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.logs.alerts import alerts
-from cluster_cli.services.logs.holdings import NOT_BACKED_UP, holdings, stores
+from cluster_cli.services.logs.holdings import LOG_DIRECTORY, RECEIVER, SHIPPER, holdings, stores
 from cluster_cli.services.logs.rules import RULES
 from cluster_cli.services.logs.status import STATUS
 from cluster_cli.services.logs.variables import CERTIFICATE, logs_vars, metrics_files
@@ -18,8 +18,7 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.sources import all_node_sources
 
-SENDER, RECEIVER, SHIPPER = "cluster-log-sender", "cluster-log-receiver", "cluster-log-shipper"
-LOG_DIRECTORY, RECEIVER_CONFIG = "/var/log/cluster", "/etc/cluster/logs/receiver.conf"
+SENDER, RECEIVER_CONFIG = "cluster-log-sender", "/etc/cluster/logs/receiver.conf"
 QUEUE_DIRECTORY = f"/var/lib/{SENDER}"
 SHIPPER_DIRECTORY = "/etc/cluster/logs/shipping"  # the directory with the shipper's settings and secrets
 
@@ -142,7 +141,7 @@ LOGS = Service(
     drills=drills,
     status=(STATUS,),
     data_folders={LOG_DIRECTORY: "the logs of the cluster"},
-    not_backed_up={LOG_DIRECTORY: NOT_BACKED_UP},
+    backed_up=(LOG_DIRECTORY,),
     holdings=holdings,
     stores=stores,
 )
