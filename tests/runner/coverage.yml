@@ -44,6 +44,10 @@ Grafana:
   page: monitoring
   uses: The dashboards are checked against Grafana's published types (10.4 and 13.2), and their queries with Prometheus.
   lacks: [Grafana itself]
+Time sources:
+  page: real-machines
+  uses: Containers with systemd-timesyncd, NTPsec and chrony, and a file in place of a lease.
+  lacks: [a DHCP client, the pool of a distribution, NTS, reference clocks]
 Shipping of logs:
   page: logs
   uses: A test server that checks each request against the documentation of Elasticsearch and Loki, and VictoriaLogs with both protocols.
@@ -67,6 +71,7 @@ Zabbix:
   uses: Zabbix 7.0 on Galera, in containers. The "existing" Zabbix is the lab's own, in other units.
   lacks:
     - a Zabbix proxy
+    - notifications by mail, over TLS, or to Slack itself
     - MySQL or replication as the database
     - separate networks
     - a restore

@@ -408,6 +408,7 @@ coordination: # small stores for locks, leader elections and configuration
 #     port: 8443
 #     failover_delay: 30s
 #     config: CacheSize=256M # your own lines for zabbix_server.conf
+#     receivers: none # or as under `monitoring`, without the kind `config`; only a lab may omit it
 #   existing: # instead of `server`: the Zabbix that you already have
 #     url: https://zabbix.example.com
 #     token: zabbix_token # the name of a secret
@@ -574,7 +575,8 @@ monitoring: # metrics of all nodes, and alerts
   #     token: metrics_token
   # rules: [shop-rules.yml] # your own alerts, in Prometheus's format
   # runbooks: https://wiki.example.com/runbooks # your copy of the runbooks, to which notifications link
-  # receivers: # who is notified; tokens and passwords are names of secrets (`ansible-vault edit secrets.yml`)
+  # receivers: # who is notified, or `none`; only a lab may omit it
+  #   # Tokens and passwords are names of secrets (`ansible-vault edit secrets.yml`)
   #   pager:
   #     webhook: {url: "https://pager.example.com/hook", token: pager_token} # or `url_secret: NAME`
   #     severities: [critical]

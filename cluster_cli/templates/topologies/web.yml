@@ -20,7 +20,7 @@ nodes:
 
 time:
   servers: [lb1, lb2]
-  # upstream: [ntp1.example.com, ntp2.example.com] # your time servers; without any, all clocks drift
+  # upstream: [ntp1.example.com, ntp2.example.com] # default: the sources that these machines had
 
 load_balancers:
   edge:
