@@ -121,21 +121,20 @@ def test_no_line_is_lost_while_receivers_and_senders_fail(lab: Stack) -> None:
 
 
 def wait_for_all_queues(lab: Stack, marker: str) -> None:
-    """Send a line through each queue, and wait until both receivers have all these lines.
+    """Send lines through each queue until both receivers have one from each.
 
     This makes every queue reconnect. An idle queue notices a lost connection only when it sends a line, and
-    reconnects some time after that.
+    reconnects for the next one.
     """
     nodes = lab.workspace.topology.nodes
-    for node in nodes:
-        lab.on(node, f"logger -p daemon.info {marker}-queue; logger -p authpriv.info {marker}-queue")
     count_files = f"grep -rl {marker}-queue /var/log/cluster | wc -l"
-    wait_for(
-        "a line from each queue on both receivers",
-        lambda: all(int(lab.on(receiver, count_files)) >= 2 * len(nodes) for receiver in ("lb1", "lb2")),
-        ARRIVAL_TIMEOUT,
-        every=0.5,
-    )
+
+    def all_arrive() -> bool:
+        for node in nodes:
+            lab.on(node, f"logger -p daemon.info {marker}-queue; logger -p authpriv.info {marker}-queue")
+        return all(int(lab.on(receiver, count_files)) >= 2 * len(nodes) for receiver in ("lb1", "lb2"))
+
+    wait_for("a line from each queue on both receivers", all_arrive, ARRIVAL_TIMEOUT, every=0.5)
 
 
 def finish_logging(lab: Stack, marker: str, total: int) -> None:
