@@ -35,7 +35,7 @@ def metrics_holdings(topology: Topology) -> Iterator[Holding]:
 def metrics_stores(topology: Topology) -> Iterator[Unsaved]:
     """Yield the metrics, which have no backup."""
     if topology.monitoring:
-        yield Unsaved("metrics", "history", ("monitoring",), METRICS_REASON)
+        yield Unsaved("prometheus", "service", ("monitoring",), METRICS_REASON)
 
 
 def grafana_holdings(topology: Topology) -> Iterator[Holding]:
