@@ -37,6 +37,7 @@ STREAM_TEMPLATE = (
 )
 HEAD_TEMPLATE = b"<OPB:1:qqueue:1:\n+iQueueSize:2:1:0:\n+tVars.disk.sizeOnDisk:2:%d:%d:\n>End\n.\n"
 READ, WRITE = 1, 2  # values of tOperationsMode
+TAIL_BYTES = 256 << 10
 Position = tuple[int, int]  # the number of a file, and an offset in it
 
 
@@ -95,10 +96,19 @@ def last_records(index: Path, end: Position) -> list[Position]:
         beginnings.append((len(data), number))
         data += files[number].read_bytes()[: end[1] if number == end[0] else None]
     found = []
-    for offset, _ in record_spans(data):
+    for offset in last_offsets(data):
         beginning, number = max(row for row in beginnings if row[0] <= offset)
         found.append((number, offset - beginning))
-    return [position for position in found if position >= start][-RESEND_COUNT:]
+    return [position for position in found if position >= start]
+
+
+def last_offsets(data: bytes) -> list[int]:
+    """Return where the last RESEND_COUNT records begin. Parsing is slow, so it first tries the end of the data."""
+    for skipped in (max(0, len(data) - TAIL_BYTES), 0):
+        offsets = [skipped + begin for begin, _ in record_spans(data[skipped:])]
+        if not skipped or len(offsets) > 2 * RESEND_COUNT:  # the first ones can be text within a record
+            break
+    return offsets[-RESEND_COUNT:]
 
 
 def replace_file(path: Path, content: bytes) -> None:

@@ -83,8 +83,9 @@ def test_the_rest_of_a_record_whose_start_is_gone_is_skipped(tmp_path: Path) -> 
     assert positions(index.read_bytes())[2][b"iCurrOffs"] == len(rest)
 
 
-def test_records_are_sent_again_from_a_file_that_rsyslog_has_deleted(tmp_path: Path) -> None:
-    row = record(b"x")
+@pytest.mark.parametrize("length", [1, 700, 5000])
+def test_records_are_sent_again_from_a_file_that_rsyslog_has_deleted(tmp_path: Path, length: int) -> None:
+    row = record(b"x" * length)
     files = {1: row * 200, 2: row * 200 + row[:9], 3: row[9:] + row * 9}
     index = write_queue(tmp_path, files, index_content(0, (3, len(files[3])), (3, len(files[3]))))
     sent_files.keep(index)
