@@ -247,7 +247,8 @@ def test_agents_alone_join_the_users_zabbix_and_leave_their_objects_alone(zabbix
     zabbix.stack.on("zbx1", USERS_ZABBIX, 180)
     (server,) = OWN.findall((zabbix.stack.folder / "topology.yml").read_text())
     zabbix.edit(server, "  macros: {CPU.UTIL.CRIT: 99}\n" + EXISTING)
-    assert "already has the host db2.zabbix.internal" in zabbix.run("up", code=1).err
+    up = ("up", "--accept-loss", "zabbix.server")
+    assert "already has the host db2.zabbix.internal" in zabbix.run(*up, code=1).err
 
     zabbix.url = f"https://{NET}.11:10443"
     api = zabbix.login()
@@ -255,7 +256,7 @@ def test_agents_alone_join_the_users_zabbix_and_leave_their_objects_alone(zabbix
     printer = host_of(api, "printer")
     zabbix.run("plan", code=3)
     assert not api.host.get(filter={"host": "db2.zabbix.internal"})
-    zabbix.run("up")
+    zabbix.run(*up)
     zabbix.wait_for_values(api, ["db2", "web1"], time.time())
     after = host_of(api, WEB1)
     assert names(after["hostgroups"]) == {*names(web["hostgroups"]), "zabbix/important"}

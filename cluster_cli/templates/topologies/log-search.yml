@@ -20,3 +20,5 @@ logs:
     nodes: [search1] # or three; in a lab, each of them then gets its own kernel
     keep: 14d
     memory: 512m # suits a lab
+
+backup: {nodes: [app1]} # keeps copies of the logs; the index is filled again from these
