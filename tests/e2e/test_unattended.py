@@ -112,7 +112,6 @@ class Writer(Thread):
         super().__init__(daemon=True)
         self.context, self.password = ssl.create_default_context(cadata=root), password
         self.stopping, self.written, self.errors = Event(), 0, list[str]()
-        self.execute("CREATE TABLE shop.orders (id INT AUTO_INCREMENT PRIMARY KEY)")
 
     def execute(self, statement: str) -> tuple:  # type: ignore[type-arg]
         link = pymysql.connect(
@@ -162,6 +161,7 @@ def test_updates_wait_while_another_member_is_down(alone: Stack) -> None:
 
 def test_clients_keep_working_through_three_lifetimes(alone: Stack, clients: Clients) -> None:
     own, public = clients["own"], clients["acme"]
+    alone.on("n1", "mariadb -e 'CREATE TABLE shop.orders (id INT AUTO_INCREMENT PRIMARY KEY)'")
     writer = Writer(
         own.root_certificate, cluster("secrets", "show", "database_main.shop", "-C", alone.folder).out.strip()
     )
