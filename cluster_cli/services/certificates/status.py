@@ -1,7 +1,7 @@
 """Report the certificates on the nodes in `cluster status`, with their expiry dates and warnings."""
 
 from collections.abc import Iterator, Mapping
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import TypedDict
 
 from cluster_cli.base.errors import ClusterError
@@ -18,6 +18,7 @@ QUERY = (
     "cd /etc/cluster/certificates 2>/dev/null && for n in */; do n=${n%/}; echo == $n; cat $n/cert.pem; "
     "[ ! -e $n.until ] || { echo == $n/until; cat $n.until; }; done; true"
 )
+DAY = timedelta(days=1)
 NOT_ASKED = "unknown, because the node could not be asked"
 
 
@@ -88,7 +89,7 @@ def certificate_row(node: str, name: str, chain: str, now: datetime) -> Certific
         }
     contents = describe(certificate)
     days_left = contents.days_left(now)
-    problem = expiry_problem(days_left, contents.lifetime.days)
+    problem = expiry_problem((contents.ends - now) / DAY, contents.lifetime / DAY)
     return {
         "names": sorted(contents.names),
         "addresses": sorted(contents.addresses),
@@ -108,7 +109,7 @@ def expiry_problem(days_left: float, lifetime_days: float) -> str:
     if days_left <= 0:
         return "it has expired"
     return (
-        f"it expires in {days_left:g} days"
+        f"it expires in {round(days_left, 1):g} days"
         if days_left < min(WARN_DAYS, lifetime_days / WARN_LIFETIME_DIVISOR)
         else ""
     )

@@ -52,7 +52,7 @@ web: {shop: {nodes: [web1]}}
 """
 
 
-def chain(names: set[str], days: int = 90) -> str:
+def chain(names: set[str], days: float = 90) -> str:
     authority = new_issuing_ca(new_root_ca("shop", NOW), "shop", Scope(frozenset(names), frozenset()), NOW)
     return sign(authority, request(), Terms(frozenset(names), frozenset(), "server", days * DAY), NOW)
 
@@ -108,6 +108,12 @@ def test_a_short_lived_certificate_has_a_warning_in_the_last_sixth_of_its_life()
 def test_a_missing_certificate_has_a_warning() -> None:
     status = certificate_row("lb1", "x", "", NOW)
     assert (status["expires"], status["warning"]) == (None, "it is missing; next: cluster up --node lb1")
+
+
+def test_a_certificate_with_minutes_left_has_not_expired() -> None:
+    row = certificate_row("lb1", "x", chain({"lb1"}), NOW + 90 * DAY - timedelta(minutes=30))
+    assert row["warning"].startswith("it expires in 0 days")
+    assert certificate_row("lb1", "x", chain({"lb1"}, days=1 / 24), NOW)["warning"] == ""
 
 
 def test_the_reply_of_a_node_is_parsed() -> None:
