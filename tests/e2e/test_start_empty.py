@@ -44,7 +44,7 @@ def test_an_empty_machine_needs_consent_and_the_hint_brings_the_data_back(lab: S
 
     hint = cluster("up", lab.folder).err
     print(hint)
-    up, *restores = (line.split() for line in re.findall(r"(?m)^ +cluster (.*)$", hint))
+    up, *restores = (line.split() for line in re.findall(r"(?m)^ +cluster ([^(\n]*)", hint))
     assert [words[1] for words in restores] == ["main", "locks"]
     for words in ([*up, "--no-verify"], *([*restore, "--yes"] for restore in restores)):
         done = cluster(*words, "-C", lab.folder, timeout=SECONDS)
