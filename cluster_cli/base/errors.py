@@ -22,7 +22,7 @@ EXIT_CODE_TEXTS = {
     3: "changes pending",
     4: "nodes unreachable",
     5: "verification failed",
-    6: "nothing was changed: services are in use",
+    6: "nothing was changed: consent is needed",
     75: "lock unavailable or lost",
     130: "interrupted",
 }

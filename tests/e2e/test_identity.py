@@ -19,7 +19,7 @@ from .conftest import running_lab
 from .support import machines
 from .support.command import CHECKOUT, cluster
 
-NAME, SUBNET = "e2e-identity", "10.89.165.0/24"
+NAME, SUBNET = "e2e-identity", "10.89.248.0/24"
 SECTIONS = {"hardening": {"enabled": False}}
 # The name, size and time of the last change of each file that a run could write.
 FILES = "find /etc /home /usr/local /var/lib/cluster -type f ! -path '*/.ansible/*' -printf '%p %s %C@\\n' | sort"

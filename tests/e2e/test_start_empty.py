@@ -11,7 +11,7 @@ from .support.command import cluster
 TOPOLOGY = """\
 name: e2e-start-empty
 provider: podman
-network: {subnet: 10.89.166.0/24}
+network: {subnet: 10.89.249.0/24}
 hardening: {enabled: false}
 nodes: {n1: {}, n2: {}, n3: {}, bak1: {}}
 databases:
