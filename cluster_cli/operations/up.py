@@ -114,11 +114,10 @@ def up(
         from cluster_cli.operations.bundles.install import deliver, open_supply  # slow to import
 
         supply = open_supply(workspace)
+    refuse_bad_inputs(workspace)
     if workspace.topology.traits.creates_nodes:
         confirm_before_creating(workspace)
         make_secrets(run)
-    else:
-        refuse_bad_inputs(workspace)
     if verifying:
         preload_test_modules()
     if (

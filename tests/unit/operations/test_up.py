@@ -77,6 +77,7 @@ def test_nodes_are_removed_only_if_no_node_was_unreachable(
     monkeypatch: pytest.MonkeyPatch, lost: tuple[str, ...]
 ) -> None:
     for name in (
+        "refuse_bad_inputs",
         "confirm_before_creating",
         "record_secrets",
         "record_holdings",
