@@ -241,8 +241,9 @@ def unwrap_model(root_schema: Field, path: str, field: Field) -> tuple[str, Fiel
     """
     if "$ref" in field:
         return path, root_schema["$defs"][field["$ref"].rpartition("/")[2]]
-    if "anyOf" in field and {"type": "null"} in field["anyOf"]:
-        return unwrap_model(root_schema, path, next(part for part in field["anyOf"] if part != {"type": "null"}))
+    others = [part for part in field.get("anyOf", ()) if part != {"type": "null"} and "const" not in part]
+    if others and others != field["anyOf"]:
+        return unwrap_model(root_schema, path, others[0])
     if "$ref" in str(values := map_value_schema(field)):
         return unwrap_model(root_schema, f"{path}.<name>", values)
     if "$ref" in str(field.get("items")):
@@ -260,6 +261,8 @@ def type_name(field: Field) -> str:
     """Return a readable description of a field's type."""
     if "enum" in field:
         return " or ".join(inline_code(choice) for choice in field["enum"])
+    if "const" in field:
+        return inline_code(field["const"])
     if "anyOf" in field:
         return " or ".join(type_name(part) for part in field["anyOf"])
     if field.get("type") == "array":

@@ -28,8 +28,8 @@ from cluster_node.backup.histories import select_backups
 from cluster_node.backup.replaced import ReplacedError, is_replaced, restore_instructions
 from cluster_node.backup.repository import Repository
 from cluster_node.backup.settings import Database, Settings
-from cluster_node.backup_files.patterns import PREVIOUS, UNDONE
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.restore_suffixes import PREVIOUS, UNDONE
 from cluster_node.mysql.source_selection import query_states
 
 MAX_REASON_LENGTH = 300

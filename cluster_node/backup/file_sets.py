@@ -15,9 +15,9 @@ from cluster_node.backup.cleanup import delete_selected
 from cluster_node.backup.histories import select_backups
 from cluster_node.backup.repository import Repository
 from cluster_node.backup.settings import FileSet, Settings, hold_lock
-from cluster_node.backup_files.patterns import PREVIOUS, UNDONE
 from cluster_node.base.copy_source import COPY_TIMEOUT, CopySource, SourceError
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.restore_suffixes import PREVIOUS, UNDONE
 from cluster_node.base.tar_members import DamagedArchiveError, archive
 
 

@@ -9,9 +9,10 @@ from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.restore_suffixes import PREVIOUS, UNDONE
 
 # A restore keeps files next to the restored path, with these suffixes.
-INCOMING, PREVIOUS, UNDONE = ".restored-coming", ".before-restore", ".restored-undone"
+INCOMING = ".restored-coming"
 DELETED = ".deleted"  # added to the name of files that are being deleted
 RESTORE_SUFFIXES = (INCOMING, PREVIOUS, UNDONE, PREVIOUS + DELETED, UNDONE + DELETED)
 # If a directory cannot be renamed, a restore keeps files in its subdirectory of this name.

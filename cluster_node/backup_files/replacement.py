@@ -13,10 +13,11 @@ from collections.abc import Sequence
 
 from cluster_node.backup_files import mount_table, patterns
 from cluster_node.backup_files.contents import Contents, fixed_directories, link_excluded, remove
-from cluster_node.backup_files.patterns import DELETED, INCOMING, PREVIOUS, UNDONE
+from cluster_node.backup_files.patterns import DELETED, INCOMING
 from cluster_node.backup_files.prometheus import refuse_if_database_in_use
 from cluster_node.base import labels, snapshots
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.restore_suffixes import PREVIOUS, UNDONE
 
 SNAPSHOT = ".snapshot"  # subdirectory that holds a received snapshot until it is converted to data files
 UNPACK_COMMAND = [

@@ -19,7 +19,7 @@ pytestmark = only_in_drills
 TOPOLOGY = """\
 name: e2e-kube-data
 provider: podman
-network: {subnet: 10.89.176.0/24}
+network: {subnet: 10.89.200.0/24}
 nodes:
   kube: {release: trixie}
   s[1:3]: {}

@@ -15,7 +15,7 @@ pytestmark = only_in_drills
 TOPOLOGY = """\
 name: e2e-slurm-jobs
 provider: podman
-network: {subnet: 10.89.176.0/24}
+network: {subnet: 10.89.177.0/24}
 nodes:
   n[1:2]: {release: trixie}
   s[1:3]: {}

@@ -17,14 +17,14 @@ from .support.takeover import WRITE_FILES, Rows, run
 pytestmark = only_in_drills
 
 RELEASE = "06aeaa77"
-ADDRESS = "10.89.159.100"
+ADDRESS = "10.89.156.100"
 TOPOLOGY = """\
 name: e2e-third
 provider: podman
-network: {subnet: 10.89.159.0/24}
+network: {subnet: 10.89.156.0/24}
 nodes: {lb1: {}, db1: {}, db2: {}, db3: {}, bak1: {}}
 load_balancers:
-  edge: {nodes: [lb1], virtual_ips: [{address: 10.89.159.100}]}
+  edge: {nodes: [lb1], virtual_ips: [{address: 10.89.156.100}]}
 databases:
   main:
     nodes: [db1, db2, db3]

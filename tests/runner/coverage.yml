@@ -153,7 +153,8 @@ Slurm:
 Spark:
   page: spark
   uses: Labs, with the archive of `pyspark` 4.3.0. A loss of power is a killed container.
-  lacks: [Apache's archive, existing machines, a single master, a history on a share, a restore of the history, a change of `version`, "`cluster upgrade`"]
+  lacks: [Apache's archive, existing machines, a single master, a history on a share, a restore of the history,
+          a change of `version`, "`cluster upgrade`"]
   awaits: {drill/spark: adding and removing nodes, conformance/spark: "a replaced node, the drills of workers, and the metrics"}
 Hadoop:
   page: hadoop

@@ -16,7 +16,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
-from cluster_cli.services.logs.service import SHIPPER
+from cluster_cli.services.logs.holdings import SHIPPER
 from cluster_cli.services.logs.status import STATE_COMMAND
 
 TIMEOUT_SECONDS = 120.0  # a shipper waits up to 30 s for a reply, and up to 30 s before it tries again

@@ -9,7 +9,7 @@ from cluster_cli.contract.members import majority
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.nodes import ssh
 from cluster_cli.topology.backup import FileSet
-from cluster_node.backup_files.patterns import PREVIOUS
+from cluster_node.base.restore_suffixes import PREVIOUS
 
 
 def prepare_empty_members(hosts: Sequence[Host], files: FileSet) -> None:

@@ -16,7 +16,7 @@ from cluster_cli.operations.backups.file_steps import EXCHANGE_PROGRAM, run_step
 from cluster_cli.operations.backups.restoring import RestoreResult
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run, record_run
-from cluster_node.backup_files.patterns import PREVIOUS, UNDONE
+from cluster_node.base.restore_suffixes import PREVIOUS, UNDONE
 
 COMMANDS = {PREVIOUS: "files-before", UNDONE: "files-undone"}
 

@@ -36,4 +36,4 @@ def stores(topology: Topology) -> Iterator[Unsaved]:
     """Yield what users have saved in Dashboards."""
     if (search := log_search(topology)) and search.dashboards:
         reason = "only OpenSearch Dashboards can export its saved objects"
-        yield Unsaved("opensearch-dashboards", "service", (*SECTION, "dashboards"), reason)
+        yield Unsaved("log-dashboards", "service", (*SECTION, "dashboards"), reason)

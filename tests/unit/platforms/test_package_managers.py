@@ -43,7 +43,6 @@ EXPLAIN = {
     "cluster_cli/collections/ansible_collections/cluster/core/plugins/callback/mark_processes.py",
     "cluster_cli/commands/upgrade.py",
     "cluster_cli/services/base/repository_rules.py",
-    "cluster_cli/topology/files.py",
     "cluster_cli/topology/repositories.py",
     "roles/base/README.md",
     "roles/base/meta/argument_specs.yml",

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from cluster_node.backup import file_sets, snapshot_proof
-from cluster_node.backup_files.patterns import PREVIOUS
 from cluster_node.base import snapshots
 from cluster_node.base.errors import RefusedError
+from cluster_node.base.restore_suffixes import PREVIOUS
 from tests.unit.cluster_node.backup import folder_objects
 from tests.unit.cluster_node.backup.data_node import FILE_SET, NAME, DataNode, data_node, last_archive
 from tests.unit.cluster_node.backup.fake_repository import FakeRepository

@@ -10,7 +10,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.operations.backups import empty_members, file_steps
 from cluster_cli.render.load import parse
-from cluster_cli.services.coordination.snapshots import snapshots
+from cluster_cli.services.coordination.snapshots import stores
 from cluster_node.backup_files import replacement
 
 HOSTS = [Host(name, "", (), {}) for name in ("n1", "n2", "n3")]
@@ -21,7 +21,7 @@ nodes: {n1: {address: 10.0.0.1}, n2: {address: 10.0.0.2}, n3: {address: 10.0.0.3
 coordination: {locks: {nodes: [n1, n2, n3], backup: true}}
 backup: {nodes: [bak1]}
 """)
-SNAPSHOTS = next(iter(snapshots(TOPOLOGY))).model_copy(update={"paths": ("data",)})
+SNAPSHOTS = next(iter(stores(TOPOLOGY))).model_copy(update={"paths": ("data",)})
 
 
 @pytest.fixture(autouse=True)

@@ -9,7 +9,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.operations.backups import stopped_services
 from cluster_cli.render.load import parse
-from cluster_cli.services.caches.snapshots import snapshots
+from cluster_cli.services.caches.snapshots import stores
 from cluster_cli.topology.backup import FileSet
 
 HOST = Host("c1", "", (), {})
@@ -20,7 +20,7 @@ nodes: {c1: {address: 10.0.0.1}, c2: {address: 10.0.0.2}, c3: {address: 10.0.0.3
 caches: {sessions: {nodes: [c1, c2, c3], backup: true}}
 backup: {nodes: [bak1]}
 """)
-[SNAPSHOTS] = snapshots(TOPOLOGY)
+[SNAPSHOTS] = stores(TOPOLOGY)
 STARTS = ["start cluster-cache", "start cluster-sentinel"]
 
 

@@ -66,8 +66,8 @@ def test_backups_of_files_have_alerts_without_databases() -> None:
     text = SMALL.replace("{a: {}}", "{a: {}, b: {}}") + "monitoring: {nodes: [a]}\n"
     text += "backup: {nodes: [a], files: {site: {nodes: [b], paths: [/srv/www]}}}\n"
     assert all(rule["expr"] for rule in alert_cases.rules(parse(text)))
-    assert {"FilesOld", "FilesMissing", "OwnFilesMissing"} <= alert_names(text)
-    assert not alert_names(text) & {"BackupOld", "CopyMissing"}
+    assert {"FilesOld", "FilesMissing", "OwnFilesMissing", "BackupOld", "ProofMissing"} <= alert_names(text)
+    assert not alert_names(text) & {"CopyMissing", "BinlogsMissing"}
 
 
 def test_recording_rules_precede_their_use() -> None:
