@@ -1,6 +1,5 @@
 ---
 database:
-  - {set: {databases.main.schemas: [shop, other]}, keeps: true}
   - {set: {databases.main.schemas: [other], databases.main.accounts.shop.schemas: [other]}, asks: databases.main.schemas.shop, undo: true}
   - set: {databases.main.schemas: [shop, other], databases.main.accounts.shop.schemas: [other]}
     asks: databases.main.accounts.shop.schemas
