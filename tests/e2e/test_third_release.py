@@ -130,7 +130,7 @@ def test_it_has_the_new_defaults(old, rows):
     for node in ("db1", "db2", "db3"):
         assert old.on(node, "find /var/lib -name '*.aof' -size +0").strip(), node
     with pytest.raises(pymysql.MySQLError):
-        rows.execute("CREATE TABLE local ENGINE=MyISAM SELECT 1 AS id")
+        rows.execute("CREATE TABLE local (id INT) ENGINE=MyISAM")
     path = old.folder / "topology.yml"
     path.write_text(TOPOLOGY.replace("locks:", "other:"))
     try:
