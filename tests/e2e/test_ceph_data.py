@@ -101,7 +101,7 @@ def test_a_bucket_is_restored_with_its_metadata_and_the_restore_is_undone(ceph: 
     s3(ceph, "pictures/big", "-T /root/big -H 'Content-Type: image/png' -H 'x-amz-meta-author: ann'")
     s3(ceph, "pictures/logo", "-X PUT -d logo")
     back_up(ceph, "pictures")
-    s3(ceph, "pictures/logo?acl=", "-X PUT -H 'x-amz-acl: public-read'")  # S3's listing does not show these two
+    s3(ceph, "pictures/logo?acl=", "-X PUT -d '' -H 'x-amz-acl: public-read'")  # no listing shows these two
     s3(ceph, "pictures/logo?tagging=", f"-X PUT -d '{TAGS}'")
     back_up(ceph, "pictures")
     run(ceph, "backup", "verify", "pictures")
