@@ -16,7 +16,7 @@ TOPOLOGY = f"""\
 name: {NAME}
 provider: podman
 lab: {{release: trixie}}
-network: {{subnet: 10.89.181.0/24}}
+network: {{subnet: 10.89.208.0/24}}
 system: {{packages: [curl]}}
 nodes:
   n[1:3]:
@@ -40,7 +40,7 @@ backup: {{nodes: [n3]}}
 """
 TAGS = "<Tagging><TagSet><Tag><Key>colour</Key><Value>red</Value></Tag></TagSet></Tagging>"
 CURL = "curl -sS --cacert /etc/cluster/certificates/ca.pem"
-ENDPOINT = "https://10.89.181.11:7443"
+ENDPOINT = "https://10.89.208.11:7443"
 
 
 @pytest.fixture(scope="module")
@@ -124,7 +124,7 @@ def test_an_evicted_client_overwrites_nothing_and_is_mounted_again(ceph: Stack) 
     ceph.on("n2", f"exec 3> /srv/files/contended; echo stale >&3; exec 3>&-; kill -STOP {client}")
     try:
         ceph.on("n1", "echo newer | dd of=/srv/files/contended conv=fsync,notrunc", SECONDS)
-        assert "10.89.181.12:0/" in ceph.on("n3", "ceph osd blocklist ls")
+        assert "10.89.208.12:0/" in ceph.on("n3", "ceph osd blocklist ls")
     finally:
         ceph.on("n2", f"kill -CONT {client}")
     read = "timeout 20 cat /srv/files/contended; true"
