@@ -30,14 +30,16 @@ def test_a_written_file_can_be_read_on_all_nodes(inventory, pytestconfig):
 
     At the passive site of a share with two sites, the write must fail instead.
     """
-    for share, (path, hosts) in mounts(inventory).items():
-        file, pair = f"{path}/{TEST_FILE}", share_pair_of(pytestconfig.cluster_workspace.topology, share)
+    for share, files in files_by_share(inventory).items():
+        (writer, file), pair = files[0], share_pair_of(pytestconfig.cluster_workspace.topology, share)
         if pair and active_site(inventory, pair) != share:
-            assert "Read-only file system" in run(hosts[0], f"LC_ALL=C touch {file} 2>&1 && rm {file}; true")
+            assert "Read-only file system" in run(writer, f"LC_ALL=C touch {file} 2>&1 && rm {file}; true")
             continue
-        run(hosts[0], f"echo {share} > {file}")
-        assert {host.name: run(host, f"cat {file}") for host in hosts} == {host.name: share for host in hosts}
-        run(hosts[-1], f"rm {file}")
+        run(writer, f"echo {share} > {file}")
+        contents = {host.name: run(host, f"cat {path}") for host, path in files}
+        assert contents == dict.fromkeys(contents, share)
+        remover, file = files[-1]
+        run(remover, f"rm {file}")
 
 
 def active_site(inventory, pair):
@@ -48,12 +50,12 @@ def active_site(inventory, pair):
     return Reports.parse(pair, reports).record.active
 
 
-def mounts(inventory):
-    """Return the path and the nodes of each share."""
+def files_by_share(inventory):
+    """Return the nodes that mount each share, with their path of the test file."""
     by_share = {}
     for host in inventory.group("share_mounts"):
         for share in host.vars["share_mounts_list"]:
-            by_share.setdefault(share["name"], (share["path"], []))[1].append(host)
+            by_share.setdefault(share["name"], []).append((host, f"{share['path']}/{TEST_FILE}"))
     return by_share
 
 
