@@ -2,6 +2,8 @@
 
   rejoin         let a replaced machine rejoin the pool; run this before GlusterFS starts
   close          make the bricks of two-site shares read-only; run this before GlusterFS starts
+  start_bricks   start the bricks that GlusterFS failed to start; run this after GlusterFS has started
+  reconcile      give this node definitions of the shares that the other nodes accept
   filter         keep writable bricks writable after GlusterFS has rewritten their volume files
   prepare        create the directories of the bricks
   report_ids     store the IDs with which this node exports shares that have no NFS export ID yet
@@ -20,12 +22,14 @@ import sys
 from collections.abc import Callable, Mapping
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.glusterfs import apply, copies, disks, export_ids, gate, pool
+from cluster_node.glusterfs import apply, bricks, copies, definitions, disks, export_ids, gate, pool
 from cluster_node.glusterfs.settings import Settings, read_settings
 
 STEPS: Mapping[str, Callable[[Settings], object]] = {
     "rejoin": pool.rejoin,
     "close": gate.make_all_read_only,
+    "start_bricks": bricks.start_missing,
+    "reconcile": definitions.reconcile,
     "filter": gate.apply_flags,
     "prepare": disks.prepare,
     "report_ids": export_ids.report_former_ids,

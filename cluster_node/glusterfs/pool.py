@@ -9,7 +9,7 @@ from cluster_node.glusterfs.command import query
 from cluster_node.glusterfs.settings import Settings
 
 GLUSTERD_DIR = "/var/lib/glusterd"
-PEER_IN_CLUSTER = 3  # state "Peer in Cluster" (glusterd-sm.h)
+PEER_IN_CLUSTER, PEER_REJECTED = 3, 6  # states of a member (glusterd-sm.h)
 OPERATING_VERSION = 100000  # op-version of the oldest supported release; a newer pool raises it on joining
 PORT, CONNECT_TIMEOUT, RESPONSE_TIMEOUT = 24007, 1, 10
 
@@ -40,6 +40,15 @@ def connected_members(remote_host: str = "") -> set[str]:
         for row in ready
         if row.findtext("state", str(PEER_IN_CLUSTER)) == str(PEER_IN_CLUSTER)
     }
+
+
+def other_members(state: int | None = None) -> list[str]:
+    """Return the names of the other members that are connected. With `state`, return only those in that state."""
+    return [
+        row.findtext("hostname", "")
+        for row in query("peer", "status").iter("peer")
+        if row.findtext("connected") == "1" and state in (None, int(row.findtext("state", "0")))
+    ]
 
 
 def resolve_address(name: str) -> str:

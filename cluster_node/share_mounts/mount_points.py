@@ -7,18 +7,23 @@ The result is a JSON object with these keys:
     leftovers: The mount units of shares that this node should not mount any more.
     writers: The site that wrote each share's files. A share is listed only if it has a brick on this node and has
         had two sites.
+    release: The code name of this node's system.
+    is_server: Whether this node has been set up to store shares.
 """
 
 import contextlib
 import glob
 import json
 import os
+import re
 import sys
 from collections.abc import Iterable, Mapping
+from pathlib import Path
 
 UNITS = "/etc/systemd/system"
 UNIT_HEADER = "# Written by cluster for a share."  # the first line of each share's mount unit
 MAX_NAMES_SHOWN = 3  # a message names at most this many files
+CODE_NAME = re.compile(r"^VERSION_CODENAME=\W?(\w+)", re.MULTILINE)
 OTHER_PATH_HINT = "use another path"
 
 
@@ -30,6 +35,8 @@ def main() -> None:
         "problems": list(filter(None, problems)),
         "leftovers": leftover_units(shares_by_path),
         "writers": writer_sites(),
+        "release": "".join(CODE_NAME.findall(Path("/etc/os-release").read_text(encoding="utf-8"))),
+        "is_server": os.path.exists("/etc/cluster/glusterfs.json"),
     }
     print(json.dumps(result))
 

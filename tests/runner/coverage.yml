@@ -38,8 +38,8 @@ MySQL:
   lacks: [other packages]
 Shares:
   page: shares
-  uses: GlusterFS on Debian 12. In a test on Debian 13, GlusterFS 11.1 rejected a peer and failed to start bricks.
-  lacks: []
+  uses: GlusterFS on Debian 12, on Debian 13, and on both in one pool.
+  lacks: [an upgrade of the release, the backups of a share with two sites]
 Grafana:
   page: monitoring
   uses: The dashboards are checked against Grafana's published types (10.4 and 13.2), and their queries with Prometheus.

@@ -1,4 +1,4 @@
-"""Refuse a run that would mount a share over existing files, or would remove the active site of a share.
+"""Refuse a run that would hide files, remove the active site of a share, or mix releases of GlusterFS.
 
 If a share has two sites, the active site accepts the writes, and the passive site is a copy of it.
 """
@@ -7,8 +7,10 @@ import json
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
-from cluster_cli.services.shares.variables import mounts
+from cluster_cli.services.shares.variables import mounts, pool_servers
 from cluster_cli.topology.model import Topology
+
+OLD_RELEASE = "bookworm"  # it has GlusterFS 10; all other systems have GlusterFS 11
 
 
 def arguments(topology: Topology, node: str) -> list[str]:
@@ -42,10 +44,30 @@ def refuse_removed_active_site(topology: Topology, answers: NodeOutputs) -> None
             )
 
 
+def refuse_mixed_pool(topology: Topology, answers: NodeOutputs) -> None:
+    """Raise ClusterError if a new node would store shares together with another release of GlusterFS.
+
+    GlusterFS 11 cannot take over a volume's definition from GlusterFS 10, so its node cannot join or catch up
+    on a missed change. Nodes that are upgraded in place have their definitions.
+    """
+    servers = {node: answers[node] for node in pool_servers(topology) if node in answers}
+    old = [node for node, reply in servers.items() if reply["release"] == OLD_RELEASE]
+    new, members = [node for node in servers if node not in old], {n for n in servers if servers[n]["is_server"]}
+    if old and new and (not members.issuperset(new) or members.isdisjoint(old)):
+        raise ClusterError(
+            "a new node cannot store shares together with another release of GlusterFS",
+            where="`nodes` and `arbiter` of section `shares` in the topology",
+            why=f"GlusterFS 10 (Debian 12) is on {', '.join(old)}, and GlusterFS 11 on {', '.join(new)}; "
+            "no node was changed",
+            hint="give the new nodes the system of the others. Upgrade machines later, with `cluster upgrade`",
+        )
+
+
 def check(topology: Topology, answers: NodeOutputs, accepted: ValidSecrets) -> None:
-    """Raise ClusterError if a run would hide files, or would remove the active site of a share."""
+    """Raise ClusterError if a run would hide files, remove a share's active site, or mix releases."""
     refuse_hidden_files(topology, answers, accepted)
     refuse_removed_active_site(topology, answers)
+    refuse_mixed_pool(topology, answers)
 
 
 PRECHECK = Precheck("share_mounts.mount_points", arguments, check)

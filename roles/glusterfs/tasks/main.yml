@@ -5,8 +5,14 @@
 - name: Configure
   ansible.builtin.import_tasks: configure.yml
 
+- name: Repair a node that the others reject
+  ansible.builtin.import_tasks: definitions.yml
+
 - name: Run the services
   ansible.builtin.import_tasks: service.yml
 
 - name: Set up the shares
   ansible.builtin.import_tasks: shares.yml
+
+- name: Prepare new shares for other releases of GlusterFS
+  ansible.builtin.import_tasks: definitions.yml

@@ -19,6 +19,10 @@ shares: {uploads: {nodes: [fs1, fs2, fs3], mount: {path: /srv/uploads, nodes: [f
 """)
 
 
+def reply(release: str, *, is_server: bool = False) -> dict[str, object]:
+    return {"problems": [], "leftovers": [], "writers": {}, "release": release, "is_server": is_server}
+
+
 def test_files_at_a_mount_point_stop_the_run(tmp_path: Path) -> None:
     """A mount point that already has files is refused. The node's check program runs on the local machine here."""
     (tmp_path / "photo.jpg").touch()
@@ -32,10 +36,31 @@ def test_files_at_a_mount_point_stop_the_run(tmp_path: Path) -> None:
 
 def test_other_nodes_have_nothing_to_check() -> None:
     assert PRECHECK.request(TOPOLOGY, "fs2")[1] == ["{}"]
-    PRECHECK.check(TOPOLOGY, {"fs2": {"problems": [], "leftovers": [], "writers": {}}}, {})
+    PRECHECK.check(TOPOLOGY, {"fs2": reply("bookworm")}, {})
 
 
 def test_a_copy_of_a_removed_site_is_refused() -> None:
     name = next(iter(TOPOLOGY.shares))
     with pytest.raises(ClusterError, match=f"share {name} is only a copy of gone"):
         PRECHECK.check(TOPOLOGY, {"fs2": {"problems": [], "writers": {name: "gone"}}}, {})
+
+
+OLD, NEW = reply("bookworm"), reply("trixie")
+OLD_SERVER, NEW_SERVER = reply("bookworm", is_server=True), reply("trixie", is_server=True)
+
+
+@pytest.mark.parametrize(
+    "replies", [(OLD, OLD, NEW), (OLD_SERVER, OLD_SERVER, NEW), (NEW_SERVER, NEW_SERVER, OLD)]
+)
+def test_a_new_node_may_not_mix_the_releases(replies) -> None:
+    with pytest.raises(ClusterError, match="another release of GlusterFS"):
+        PRECHECK.check(TOPOLOGY, dict(zip(TOPOLOGY.nodes, replies, strict=True)), {})
+
+
+@pytest.mark.parametrize(
+    "replies",
+    [(NEW, NEW, reply("noble")), (OLD_SERVER, OLD_SERVER, NEW_SERVER), (OLD_SERVER, NEW_SERVER, OLD)],
+    ids=["one release", "during an upgrade", "a replacement during an upgrade"],
+)
+def test_other_pools_are_accepted(replies) -> None:
+    PRECHECK.check(TOPOLOGY, dict(zip(TOPOLOGY.nodes, replies, strict=True)), {})
