@@ -18,6 +18,7 @@ from cluster_node.base.files import read_json, write_atomically
 from cluster_node.base.steps import run_step
 from cluster_node.share_mounts import cephfs
 from cluster_node.share_mounts.mount_points import mount_sources
+from cluster_node.share_mounts.stale import is_stale
 
 SETTINGS, METRICS = "/etc/cluster/share-mounts.json", "/run/cluster-share-mounts/mounts.prom"
 CHECK_SECONDS = 5  # the pause between two checks
@@ -52,10 +53,11 @@ def maintain_mounts(dead_units: set[str]) -> None:
     """Mount the shares that are not mounted, and write the metrics. `mount()` explains `dead_units`."""
     mounted = {}
     for share, row in configured_mounts().items():
-        for pid in filter(cephfs.is_blocklisted, client_processes(row["path"])):
-            print(f"Ceph has evicted the client of {share}; mounting it again", flush=True)
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGKILL)  # it must never send the writes that it has buffered
+        for pid in client_processes(row["path"]):
+            if cephfs.is_blocklisted(pid) or is_stale(pid, row["path"], row.get("servers", ())):
+                print(f"the servers no longer accept the client of {share}; mounting it again", flush=True)
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(pid, signal.SIGKILL)  # it must never send the writes that it has buffered
         if not is_mounted(row["path"]):
             mount(row["path"], row["unit"], dead_units)
         mounted[share] = int(is_mounted(row["path"]))

@@ -9,12 +9,12 @@ __share_mounts_clients: "{{ share_mounts_list | map(attribute='client', default=
 
 __share_mounts_paths: "{{ share_mounts_list | items2dict(key_name='path', value_name='name') }}"
 
-# The path and the unit of each share. systemd derives the name of a mount unit from its path (systemd-escape(1)).
+# The path, the unit and the servers of each share. systemd derives the name of a mount unit from its path (systemd-escape(1)).
 __share_mounts_units: >-
   {%- set found = {} -%}
   {%- for share in share_mounts_list -%}
   {%-   set unit = share['path'][1:] | replace('-', '\\x2d') | replace('/', '-') ~ '.mount' -%}
-  {%-   set _ = found.update({share['name']: {'path': share['path'], 'unit': unit}}) -%}
+  {%-   set _ = found.update({share['name']: {'path': share['path'], 'unit': unit, 'servers': share['servers']}}) -%}
   {%- endfor -%}
   {{ found }}
 
