@@ -76,6 +76,7 @@ e2e/kubernetes_speed: *kubernetes
 e2e/log_search: [opensearch, cluster_node/logs/*, cluster_cli/operations/logs/*]
 e2e/load_weights: [load_agent, roles/lvs/templates/weight.sh.j2]
 e2e/logins: [ssh_trust, access, login_files]
+e2e/lost_data_nodes: [cluster_cli/contract/stores.py, cluster_cli/contract/backed_up.py]
 e2e/lvs: [lvs, lvs_server, cluster_cli/services/load_balancer/lvs/*]
 e2e/machine_drills: *drills
 e2e/mixed_sites: &sites [sites, distance]
@@ -106,6 +107,7 @@ e2e/second_release: *takeover
 e2e/third_release: *takeover
 e2e/server_systems: [cluster_cli/platforms/*, tests/server_files.py]
 e2e/share_sites: [shares, cluster_node/sites/shares/*]
+e2e/share_releases: [glusterfs]
 e2e/shares: [shares, glusterfs, nfs_ganesha, share_mounts]
 e2e/shop: [inventories/shop/*, applications, application_settings, web]
 e2e/sites: *sites
