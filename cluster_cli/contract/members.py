@@ -56,6 +56,7 @@ class Members:
             treated as false.
         has_replicas: Whether each node has a full copy of the data.
         data_format: Set if a node cannot go back to its old release after `cluster upgrade`.
+        closed_release: A release whose nodes accept no new node with another release.
         backlog: Returns how many items, such as files, have not yet been replicated to all nodes.
         backlog_unit: What `backlog` counts, for messages.
         copying_units: The units that load or receive the data before a node is healthy. A wait for the node
@@ -90,6 +91,7 @@ class Members:
     has_replicas: bool = False
     data_format: DataFormat | None = None
     backlog: Callable[[Document], int] = no_backlog
+    closed_release: str = ""
     backlog_unit: str = "file"
     copying_units: tuple[str, ...] = ()
     state: tuple[str, ...] = ()

@@ -21,6 +21,7 @@ from cluster_cli.operations.upgrade.order import client_effects, order_nodes
 from cluster_cli.operations.upgrade.packages import NodeUpdates
 from cluster_cli.operations.upgrade.plan import NodePlan, UpgradePlan
 from cluster_cli.operations.upgrade.releases import (
+    closed_group,
     describe_data_at_risk,
     describe_point_of_no_return,
     is_newer,
@@ -75,6 +76,9 @@ class ReleaseUpgrade:
             else {}
         )
         skipped = {node: f"because {data} would be lost" for node, data in skipped.items() if data}
+        for node, release in self.old_releases.items() if topology.traits.builds_images else ():
+            if release != self.release and (group := closed_group(topology, node, release)):
+                skipped.setdefault(node, f"because a new node with another release cannot join {group}")
         changing = [
             node
             for node, release in self.old_releases.items()

@@ -55,6 +55,12 @@ def describe_data_at_risk(topology: Topology, document: Document, node: str) -> 
     return next((f"the data of {group.title}" for group in groups), "")
 
 
+def closed_group(topology: Topology, node: str, release: str) -> str:
+    """Return the title of a group that a node of this release could not join again with another one, or ""."""
+    groups = (group for group in cluster_of(topology).members() if group.closed_release == release)
+    return next((group.title for group in groups if node in group.nodes), "")
+
+
 @dataclass(frozen=True)
 class OneWayService:
     """A service whose software of the old release cannot get data from the software of the new release.

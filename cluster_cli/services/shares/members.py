@@ -6,7 +6,7 @@ from functools import partial
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.members import Members, fixed_size_hint, majority
 from cluster_cli.services.shares.status import STATUS
-from cluster_cli.services.shares.variables import gluster_shares
+from cluster_cli.services.shares.variables import OLD_RELEASE, gluster_shares
 from cluster_cli.topology.model import Topology
 
 
@@ -28,7 +28,9 @@ def members(topology: Topology) -> Iterator[Members]:
             removal_hint=fixed_size_hint(f"{field}.nodes"),
         )
         needed, removal_hint = majority(share.members), fixed_size_hint(f"{field}.arbiter")
-        yield Members("share", name, share.members, needed, is_healthy, removal_hint=removal_hint)
+        yield Members(
+            "share", name, share.members, needed, is_healthy, removal_hint=removal_hint, closed_release=OLD_RELEASE
+        )
 
 
 def is_brick_up(name: str, document: Document, node: str) -> bool:

@@ -7,10 +7,8 @@ import json
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
-from cluster_cli.services.shares.variables import mounts, pool_servers
+from cluster_cli.services.shares.variables import OLD_RELEASE, mounts, pool_servers
 from cluster_cli.topology.model import Topology
-
-OLD_RELEASE = "bookworm"  # it has GlusterFS 10; all other systems have GlusterFS 11
 
 
 def arguments(topology: Topology, node: str) -> list[str]:

@@ -12,6 +12,7 @@ from cluster_cli.topology.shares import Share
 from cluster_cli.topology.site_pairs import share_pair_of
 
 CERTIFICATE = "glusterfs"
+OLD_RELEASE = "bookworm"  # it has GlusterFS 10; all other systems have GlusterFS 11
 BACKUP_MOUNTS = "/run/cluster-share-backups"
 SERVER_UNIT, NFS_UNIT = "glusterd", "cluster-nfs"
 BRICK_METRICS, MOUNT_METRICS = "/run/cluster-share-copies/copies.prom", "/run/cluster-share-mounts/mounts.prom"

@@ -14,7 +14,7 @@ from cluster_cli.operations.rolling.removal import needs_handover, removal_refus
 from cluster_cli.operations.status.gather import member_problems
 from cluster_cli.operations.upgrade.losses import data_only_on_node
 from cluster_cli.operations.upgrade.order import client_effects, order_nodes
-from cluster_cli.operations.upgrade.releases import describe_data_at_risk
+from cluster_cli.operations.upgrade.releases import closed_group, describe_data_at_risk
 from cluster_cli.operations.upgrade.safety import refuse_needed_node, unhealthy_reasons
 from cluster_cli.render import cluster
 from cluster_cli.render.load import parse
@@ -107,6 +107,12 @@ def test_effects_and_losses_are_listed_for_each_node() -> None:
         ],
     }
     assert not any(describe_data_at_risk(TOPOLOGY, document, node) for node in TOPOLOGY.nodes)
+
+
+def test_the_nodes_of_a_share_cannot_be_replaced_by_newer_ones_than_debian_12() -> None:
+    (share,) = TOPOLOGY.shares.values()
+    assert {node for node in TOPOLOGY.nodes if closed_group(TOPOLOGY, node, "bookworm")} == set(share.members)
+    assert not any(closed_group(TOPOLOGY, node, "trixie") for node in TOPOLOGY.nodes)
 
 
 def test_a_primary_is_neither_drained_nor_removed(monkeypatch: pytest.MonkeyPatch) -> None:
