@@ -87,6 +87,18 @@ def test_a_restore_takes_back_a_mistake_and_can_be_undone(hadoop: Stack, written
     assert files(hadoop, "write") == written
 
 
+def test_all_files_return_after_the_loss_of_all_nodes(hadoop: Stack, written: list[str]) -> None:
+    run(hadoop, "backup", "run", "hdfs")
+    for node in NODES:
+        hadoop.lab.kill(node)
+    hadoop.lab.remove(NODES, lambda *_: None)
+    for command in re.findall(r"(?m)^ +cluster (.*)", run(hadoop, "up", "--yes", code=6).err):
+        run(hadoop, *command.split(), "--yes", *["--no-verify"] * command.startswith("up"))
+    assert files(hadoop, "describe") == written
+    hadoop.settle(SECONDS)
+    run(hadoop, "restore", "hdfs", "--delete-previous", "--yes")
+
+
 def test_files_whose_blocks_are_lost_are_written_again(hadoop: Stack, written: list[str]) -> None:
     run(hadoop, "backup", "run", "hdfs")
     for node in ("n2", "n3"):
@@ -99,14 +111,3 @@ def test_files_whose_blocks_are_lost_are_written_again(hadoop: Stack, written: l
     run(hadoop, "restore", "hdfs", "--to", "cluster", "--yes")
     assert files(hadoop, "describe") == written
     run(hadoop, "restore", "hdfs", "--delete-previous", "--yes")
-
-
-def test_all_files_return_after_the_loss_of_all_nodes(hadoop: Stack, written: list[str]) -> None:
-    run(hadoop, "backup", "run", "hdfs")
-    for node in NODES:
-        hadoop.lab.kill(node)
-    hadoop.lab.remove(NODES, lambda *_: None)
-    for command in re.findall(r"(?m)^ +cluster (.*)", run(hadoop, "up", "--yes", code=6).err):
-        run(hadoop, *command.split(), "--yes", *["--no-verify"] * command.startswith("up"))
-    assert files(hadoop, "describe") == written
-    hadoop.settle(SECONDS)
