@@ -7,6 +7,7 @@ import secrets
 import time
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from itertools import pairwise
 from typing import IO, Any
 
 from cluster_node.backup import file_copies, results
@@ -19,6 +20,8 @@ from cluster_node.base.copy_source import COPY_TIMEOUT, CopySource, SourceError
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.restore_suffixes import PREVIOUS, UNDONE
 from cluster_node.base.tar_members import DamagedArchiveError, archive
+
+LOSS_SECONDS = 7 * 24 * 3600  # how long the last copy before a loss is kept, whatever the policy says
 
 
 def fetch(settings: Settings, file_set: FileSet, repository: Repository, *, full: bool = False) -> dict[str, Any]:
@@ -127,6 +130,23 @@ def copy_from(
     return backup
 
 
+def before_losses(copies: Sequence[Backup]) -> list[Backup]:
+    """Return each copy after which more than half of the data has recently gone, as on new machines.
+
+    The policy keeps the last copy of a day, so the copy of an empty store would take the place of the good one.
+    """
+
+    def size(copy: Backup) -> int:
+        return copy.size if copy.entries or copy.base else copy.bytes
+
+    return [
+        copy
+        for copy, later in pairwise(copies)
+        if (size(later) < size(copy) / 2 or later.entries < copy.entries / 2)
+        and later.at > time.time() - LOSS_SECONDS
+    ]
+
+
 def select_expired(settings: Settings, file_set: FileSet, repository: Repository) -> list[Backup]:
     """Return the copies that the retention policy does not keep.
 
@@ -138,7 +158,9 @@ def select_expired(settings: Settings, file_set: FileSet, repository: Repository
     for node in {"" if has_one_copy(file_set) else copy.node for copy in list_copies(backups, name)}:
         tags = [f"files:{name}", *([f"node:{node}"] if node else []), f"kind:{FILES}"]
         kept_snapshots = repository.snapshots_to_keep(tags, settings["keep"])
-        expired += [copy for copy in list_copies(backups, name, node) if kept_snapshots.isdisjoint(copy.snapshots)]
+        copies = list_copies(backups, name, node)
+        kept_snapshots = kept_snapshots.union(*(copy.snapshots for copy in before_losses(copies)))
+        expired += [copy for copy in copies if kept_snapshots.isdisjoint(copy.snapshots)]
     last_test = results.read()["databases"].get(name, {}).get("proof", {}).get("good") or {}
     expired_ids = {copy.id for copy in expired} - {*last_test.get("chain", ())}
     expired_ids -= {backup.base for backup in backups if backup.id not in expired_ids}

@@ -98,6 +98,19 @@ def test_a_full_backup_stays_while_another_needs_it(node: DataNode, repository: 
     assert file_sets.select_expired(node.client, FILE_SET, repository) == [middle]
 
 
+def test_the_backup_of_an_emptied_store_does_not_displace_the_last_good_one(
+    node: DataNode, site: Path, repository: FakeRepository, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    _, good = (back_up(node, repository) for _ in range(2))
+    shutil.rmtree(site)
+    site.mkdir()
+    empty, last = (back_up(node, repository) for _ in range(2))
+    repository.kept_snapshots = {last.snapshot}
+    assert file_sets.select_expired(node.client, FILE_SET, repository) == [empty]
+    monkeypatch.setattr(file_sets, "LOSS_SECONDS", -60)
+    assert file_sets.select_expired(node.client, FILE_SET, repository) == [good, empty]
+
+
 def test_a_full_backup_follows_many_changes(node: DataNode, site: Path, repository: FakeRepository) -> None:
     back_up(node, repository)
     (site / "large").touch()
