@@ -17,7 +17,7 @@ pytestmark = only_in_drills
 TOPOLOGY = """\
 name: e2e-hadoop-data
 provider: podman
-network: {subnet: 10.89.176.0/24}
+network: {subnet: 10.89.203.0/24}
 nodes:
   n[1:3]: {}
   vault: {}
@@ -92,8 +92,10 @@ def test_all_files_return_after_the_loss_of_all_nodes(hadoop: Stack, written: li
     for node in NODES:
         hadoop.lab.kill(node)
     hadoop.lab.remove(NODES, lambda *_: None)
-    for command in re.findall(r"(?m)^ +cluster (.*)", run(hadoop, "up", "--yes", code=6).err):
-        run(hadoop, *command.split(), "--yes", *["--no-verify"] * command.startswith("up"))
+    start, restore = re.findall(r"(?m)^ +cluster ([^(\n]*)", run(hadoop, "up", "--yes", code=6).err)
+    run(hadoop, *start.split(), "--yes", "--no-verify")
+    run(hadoop, "backup", "run", "hdfs")  # as a timer may do, before anybody restores
+    run(hadoop, *restore.split(), "--yes")
     assert files(hadoop, "describe") == written
     hadoop.settle(SECONDS)
     run(hadoop, "restore", "hdfs", "--delete-previous", "--yes")

@@ -105,7 +105,7 @@ def test_the_objects_and_the_volume_return_after_the_loss_of_all_nodes(kube: Kub
     for node in NODES:
         kube.stack.lab.kill(node)
     kube.stack.lab.remove(NODES, lambda *_: None)
-    start, *restores = re.findall(r"(?m)^ +cluster (.*)", kube.run("up", "--yes", code=6).err)
+    start, *restores = re.findall(r"(?m)^ +cluster ([^(\n]*)", kube.run("up", "--yes", code=6).err)
     assert "cluster restore kubernetes" in " ".join(kube.run(*start.split(), "--yes", code=1).err.split())
     for command in (*restores, "restore kubernetes --to cluster", "up --full"):
         kube.run(*command.split(), "--yes")
