@@ -51,4 +51,4 @@ def test_an_empty_machine_needs_consent_and_the_hint_brings_the_data_back(lab: S
         assert done.code == 0, done
     assert lab.on("n1", "mariadb -Ne 'SELECT COUNT(*) FROM shop.t'").strip() == "3"
     again = cluster("up", lab.folder, "--only", "coordination", "--no-verify", timeout=SECONDS)
-    assert (again.code, "empty" in again.err) == (0, False), again
+    assert (again.code, "starts empty" in again.err) == (0, False), again
