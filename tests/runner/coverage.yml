@@ -32,6 +32,18 @@ LVS:
   page: lvs
   uses: Debian 12, with one network. On directors and at the ends of tunnels, only the syntax of the firewall's rules is checked.
   lacks: [a running firewall on these nodes, several networks]
+Delayed replicas:
+  page: databases
+  uses: Nodes with Debian 12's MariaDB, and with MySQL. A restart without the primary ran only with bare servers of MariaDB 10.11 and 11.8.
+  lacks: [that restart on nodes, the failover after it]
+Caches:
+  page: caches
+  uses: Killed containers stand for a loss of power, and keep their page cache.
+  lacks: [Valkey with the append-only log, a change of the engine with that log]
+Coordination:
+  page: coordination
+  uses: etcd and ZooKeeper on the same nodes. Of the two, only etcd was renamed and got its data back.
+  lacks: [a removed or renamed ZooKeeper that returns]
 MySQL:
   page: databases
   uses: Debian's packages of 9.7, and conda-forge's build of 8.4 in a package like Ubuntu's.
