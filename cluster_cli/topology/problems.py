@@ -51,6 +51,10 @@ class Problem:
         return (f"{dotted}: " if dotted else "") + self.message + (f" ({self.hint})" if self.hint else "")
 
 
+class Absence(Problem):
+    """The problem that no section has something. It is not reported while an invalid section is left out."""
+
+
 def format_key(step: str | int) -> str:
     """Format a key or index for a message. Text that is empty, long or not printable is quoted."""
     text = str(step)

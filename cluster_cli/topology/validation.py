@@ -15,7 +15,7 @@ from pydantic import BaseModel, ValidationError
 from pydantic_core import ErrorDetails
 
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.problems import FieldPath, Problem, problem_from_error
+from cluster_cli.topology.problems import Absence, FieldPath, Problem, problem_from_error
 
 # Invalid parts are removed in several rounds, because removing a required value makes its parent invalid too.
 MAX_ROUNDS = 8
@@ -41,8 +41,10 @@ class ValidParts:
         """Return whether a problem that a rule found is real, and not caused by a removed part.
 
         A problem is attributed to a removed part in two cases: the problem's path is at, above or below that part,
-        or the problem's message mentions that part.
+        or the problem's message mentions that part. What no section has could be in any removed part.
         """
+        if isinstance(problem, Absence) and self.removed:
+            return False
         words = set(re.findall(r'[^\s"`,:]+', problem.message))
         paths, parents, names = self.affected
         is_below = any(problem.path[:length] in paths for length in range(len(problem.path) + 1))

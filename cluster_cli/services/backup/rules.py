@@ -10,7 +10,7 @@ from cluster_cli.topology.backup import OWN_FILES
 from cluster_cli.topology.database_copies import backed_up_databases, databases_backed_up_by
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.moving_files import owning_group
-from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
+from cluster_cli.topology.problems import Absence, FieldPath, Problem, did_you_mean
 from cluster_node.backup_files.patterns import is_excluded, is_pattern, matches
 
 VOLATILE_DIRECTORIES = ("dev", "proc", "run", "sys", "tmp")  # top-level directories without persistent data
@@ -22,7 +22,7 @@ def check_something_to_back_up(topology: Topology) -> Iterator[Problem]:
     backup = topology.backup
     if backup and not backup.files and not all_stores(topology) and not backed_up_databases(topology):
         message = "there are no databases or files to back up"
-        yield Problem(("backup",), message, "add a database, set `files`, or remove this section")
+        yield Absence(("backup",), message, "add a database, set `files`, or remove this section")
 
 
 def check_backup_nodes_hold_no_data(topology: Topology) -> Iterator[Problem]:

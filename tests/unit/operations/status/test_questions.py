@@ -174,6 +174,7 @@ def test_each_node_is_queried_for_its_own_services() -> None:
         "failed",
         "at_work",
         "time",
+        "ssh_certificates",
         "addresses",
         "backends",
     }
