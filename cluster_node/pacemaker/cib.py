@@ -49,9 +49,21 @@ def call(*words: str) -> "subprocess.CompletedProcess[str]":
     return subprocess.run(words, capture_output=True, text=True, errors="replace", check=False)
 
 
+def without_removed(cib: ET.Element) -> ET.Element:
+    """Return a copy without the history of resources that the configuration lacks.
+
+    crm_verify would take the instances of a removed clone for one resource that runs on several nodes.
+    """
+    result = deepcopy(cib)
+    known = {item.get("id") for item in result.iterfind("configuration/resources//primitive")}
+    for history in result.iterfind("status//lrm_resources"):
+        history[:] = [item for item in history if item.get("id", "").partition(":")[0] in known]
+    return result
+
+
 def verify(cib: ET.Element) -> None:
     """Raise RefusedError if crm_verify finds an error. Its warnings do not count."""
-    with as_file(cib) as path:
+    with as_file(without_removed(cib)) as path:
         result = call("crm_verify", "--verbose", "--xml-file", path)
     text = f"{result.stderr}{result.stdout}".strip()
     if result.returncode and re.search(r"(?i)\berror|invalid|not valid|fail.* validat", text):
