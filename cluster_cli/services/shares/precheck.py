@@ -25,7 +25,7 @@ def refuse_hidden_files(_topology: Topology, answers: NodeOutputs, _accepted: Va
             f"a share cannot be mounted on {nodes[0] if len(nodes) == 1 else f'{len(nodes)} nodes'}",
             where="`mount` of section `shares` in the topology",
             why="\n         ".join(problems),
-            hint="no node was changed; follow the steps in parentheses, then: cluster up",
+            hint="nothing was changed; follow the steps in parentheses, then: cluster up",
         )
 
 
@@ -37,7 +37,7 @@ def refuse_removed_active_site(topology: Topology, answers: NodeOutputs) -> None
             raise ClusterError(
                 f"share {name} is only a copy of {min(writers)}, which is no longer in the topology",
                 where=f"shares.{name}",
-                why=f"{min(writers)} is the active site and may have newer files; no node was changed",
+                why=f"{min(writers)} is the active site and may have newer files; nothing was changed",
                 hint=f"add {min(writers)} back, run `cluster site switch {name}` (or `promote`), then remove it",
             )
 
@@ -56,7 +56,7 @@ def refuse_mixed_pool(topology: Topology, answers: NodeOutputs) -> None:
             "a new node cannot store shares together with another release of GlusterFS",
             where="`nodes` and `arbiter` of section `shares` in the topology",
             why=f"GlusterFS 10 (Debian 12) is on {', '.join(old)}, and GlusterFS 11 on {', '.join(new)}; "
-            "no node was changed",
+            "nothing was changed",
             hint="give the new nodes the system of the others. Upgrade machines later, with `cluster upgrade`",
         )
 

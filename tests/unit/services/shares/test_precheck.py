@@ -32,6 +32,7 @@ def test_files_at_a_mount_point_stop_the_run(tmp_path: Path) -> None:
     with pytest.raises(ClusterError, match="a share cannot be mounted on fs1") as raised:
         PRECHECK.check(TOPOLOGY, {"fs1": json.loads(process.stdout)}, {})
     assert f"fs1: {tmp_path} has files that the share would hide: photo.jpg" in str(raised.value.why)
+    assert "nothing was changed" in str(raised.value.hint)
 
 
 def test_other_nodes_have_nothing_to_check() -> None:
