@@ -51,7 +51,10 @@ MySQL:
 Shares:
   page: shares
   uses: GlusterFS on Debian 12, on Debian 13, and on both in one pool.
-  lacks: [an upgrade of the release, the backups of a share with two sites]
+  lacks:
+    - an upgrade of the release
+    - the backups of a share with two sites
+    - a peer that is rejected in a pool with only Debian 13, which was seen but cannot be reproduced
 Grafana:
   page: monitoring
   uses: The dashboards are checked against Grafana's published types (10.4 and 13.2), and their queries with Prometheus.
