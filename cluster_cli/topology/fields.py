@@ -138,6 +138,13 @@ def duration_text(value: int) -> str:
     return f"{seconds:.12g}s" if seconds >= 1 else f"{value}ms"
 
 
+def duration_as_written(value: int) -> str:
+    """Return a number of milliseconds in the largest unit that expresses it exactly, such as "30d"."""
+    units = (("d", DAY), ("h", HOUR), ("m", MINUTE))
+    exact = (f"{value // size}{unit}" for unit, size in units if value and not value % size)
+    return next(exact, duration_text(value))
+
+
 def require_text(value: object) -> object:
     """Return the value, or raise ValueError if it is not text.
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.backed_up import user_file_sets
 from cluster_cli.contract.holdings import Holding, Locator
 from cluster_cli.topology.backup import Keep
-from cluster_cli.topology.fields import duration_text
+from cluster_cli.topology.fields import duration_as_written
 from cluster_cli.topology.model import Topology
 
 HIDDEN, PRUNED = "its earlier backups cannot be restored", "the next backup deletes older ones"
@@ -39,7 +39,7 @@ def limits(keep: Keep) -> Iterator[Locator]:
     """Yield the fields of the retention."""
     for field in ("daily", "weekly", "monthly"):
         yield Locator(f"keep.{field}", getattr(keep, field), PRUNED, "larger")
-    yield Locator("keep.binlogs", keep.binlogs, PRUNED, "larger", shown=duration_text(keep.binlogs))
+    yield Locator("keep.binlogs", keep.binlogs, PRUNED, "larger", shown=duration_as_written(keep.binlogs))
 
 
 def repository(topology: Topology, node: str) -> Locator:

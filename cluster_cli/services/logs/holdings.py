@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from cluster_cli.contract.holdings import Holding, Locator
 from cluster_cli.contract.stores import Directory
-from cluster_cli.topology.fields import duration_text, mebibytes
+from cluster_cli.topology.fields import duration_as_written, mebibytes
 from cluster_cli.topology.model import Topology
 
 RECEIVER, SHIPPER, LOG_DIRECTORY = "cluster-log-receiver", "cluster-log-shipper", "/var/log/cluster"
@@ -19,7 +19,7 @@ def holdings(topology: Topology) -> Iterator[Holding]:
     locators = (
         Locator("nodes", logs.nodes, "no receiver has the earlier logs", "overlap"),
         *(
-            Locator(field, age, "older logs are deleted", "larger", shown=duration_text(age))
+            Locator(field, age, "older logs are deleted", "larger", shown=duration_as_written(age))
             for field, age in ages.items()
         ),
         Locator(

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.holdings import Holding, Locator
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.contract.stores import Unsaved
-from cluster_cli.topology.fields import duration_text
+from cluster_cli.topology.fields import duration_as_written
 from cluster_cli.topology.model import Topology
 from cluster_node.grafana.snapshots import DATABASE
 
@@ -20,7 +20,7 @@ def metrics_holdings(topology: Topology) -> Iterator[Holding]:
     age, size = monitoring.retention, monitoring.retention_gigabytes
     locators = (
         Locator("nodes", monitoring.nodes, "no node has the earlier metrics", "overlap"),
-        Locator("retention", age, "older metrics are deleted", "larger", shown=duration_text(age)),
+        Locator("retention", age, "older metrics are deleted", "larger", shown=duration_as_written(age)),
         Locator(
             "retention_gigabytes",
             size or sys.maxsize,

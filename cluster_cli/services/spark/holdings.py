@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.holdings import Holding, Locator
 from cluster_cli.services.spark.network import NAME
 from cluster_cli.services.spark.properties import event_folder
-from cluster_cli.topology.fields import duration_text
+from cluster_cli.topology.fields import duration_as_written
 from cluster_cli.topology.model import Topology
 
 WAIT = "wait until no job runs"
@@ -35,6 +35,8 @@ def holdings(topology: Topology) -> Iterator[Holding]:
                 "the history of past jobs stays in the old directory",
                 advice="copy the event logs first",
             ),
-            Locator("history.keep", keep, "older event logs are deleted", "larger", shown=duration_text(keep)),
+            Locator(
+                "history.keep", keep, "older event logs are deleted", "larger", shown=duration_as_written(keep)
+            ),
         ),
     )

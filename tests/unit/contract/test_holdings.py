@@ -3,6 +3,7 @@
 import pytest
 
 from cluster_cli.contract.holdings import Holding, Locator, losses_between
+from cluster_cli.topology.fields import DAY, HOUR, SECOND, duration_as_written
 
 DATABASE = Holding("databases.main", "its server stops")
 SCHEMA = Holding("databases.main.schemas.shop", "its tables are hidden")
@@ -58,3 +59,8 @@ def test_a_loss_shows_both_values_as_users_write_them():
     )
     [loss] = losses_between(before, after)
     assert (loss.text, loss.advice) == ("changes from 64m to 32m, so keys are evicted", "keep 64m")
+
+
+@pytest.mark.parametrize(("value", "text"), [(30 * DAY, "30d"), (36 * HOUR, "36h"), (90 * SECOND, "90s")])
+def test_a_duration_is_shown_in_its_largest_exact_unit(value, text):
+    assert duration_as_written(value) == text
