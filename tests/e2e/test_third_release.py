@@ -24,7 +24,7 @@ provider: podman
 network: {subnet: 10.89.156.0/24}
 nodes: {lb1: {}, db1: {}, db2: {}, db3: {}, bak1: {}}
 load_balancers:
-  edge: {nodes: [lb1], virtual_ips: [{address: 10.89.156.100}]}
+  edge: {nodes: [lb1, bak1], virtual_ips: [{address: 10.89.156.100}]}
 databases:
   main:
     nodes: [db1, db2, db3]
