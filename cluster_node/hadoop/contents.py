@@ -61,12 +61,10 @@ class Contents:
 
     def entry(self, path: str, status: Page) -> Entry:
         """Return the entry for a row of a listing."""
-        metadata, milliseconds = (
-            attributes.listed(self.hdfs, self.frozen(path), status),
-            status["modificationTime"],
-        )
+        source, milliseconds = self.frozen(path), status["modificationTime"]
+        # A change of the extended attributes shows in no listing, and in no time.
+        metadata = attributes.listed(self.hdfs, source, status) | attributes.extended(self.hdfs, source)
         if status["type"] == "DIRECTORY":
-            metadata |= attributes.extended(self.hdfs, self.frozen(path))
             return Entry(path[1:], 0, " ".join(metadata.values()), milliseconds / 1000, True, metadata)
         # Neither the length nor the time of an open file shows its last writes.
         changed = time.time_ns() if path in self.open_files else milliseconds
@@ -80,13 +78,12 @@ class Contents:
         is_live = path in self.open_files and entry.version.startswith(f"{self.hdfs.status(path).get('fileId')} ")
         source = path if is_live else self.frozen(path)
         try:
-            metadata = {**entry.metadata, **attributes.extended(self.hdfs, source)}
             size, content = self.hdfs.open(source)
         except HdfsError as error:
             if error.kind == "FileNotFoundException" and source == path:
                 return None
             raise
-        return entry._replace(size=size, metadata=metadata), content
+        return entry._replace(size=size), content
 
     def prepare_change(self) -> None:
         """Make HDFS writable. Raises RefusedError if a DataNode that is down may have the missing blocks."""

@@ -31,6 +31,7 @@ public class Files {
         } else if (arguments[0].equals("change")) {
             files.delete(new Path("/data/own"), true);
             files.setOwner(new Path("/data/single"), "other", "other");
+            files.setXAttr(new Path("/data/a+b"), "user.label", new byte[] {7}); // nothing else shows this change
             write("a b", 200, 2);
             write("later", 10, 2);
         }
