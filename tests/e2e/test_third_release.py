@@ -118,9 +118,12 @@ def test_its_backups_restore(old, before):
     assert before["rows"] <= set(map(int, old.on("bak1", query).split()))
     run(old.folder, "restore main --discard")
     old.on("lb1", "echo damaged >/srv/notes/note")
-    run(old.folder, f"restore notes --at {before['moment']} --to cluster --yes")
+    files = run(old.folder, "backup list -o json").json["nodes"]["bak1"]["files"]
+    for name in ("notes", "sessions"):
+        oldest = min(files[name], key=lambda backup: backup["time"])
+        assert oldest["time"][:19] <= before["moment"]
+        run(old.folder, f"restore {name} --backup {oldest['id']} --to cluster --yes")
     assert old.on("lb1", "cat /srv/notes/note") == "old\n"
-    run(old.folder, f"restore sessions --at {before['moment']} --to cluster --yes")
     old.settle(180)
 
 
