@@ -77,7 +77,7 @@ def test_every_store_returns_with_equal_checksums(lab: Stack) -> None:
     hint = run(lab, "up", "--yes", code=6).err
     up, *restores = (line.split() for line in re.findall(r"(?m)^ +cluster ([^(\n]*)", hint))
     assert {words[1] for words in restores} >= set(clients), hint
-    run(lab, *up)
+    run(lab, *up, "--no-verify")  # the verification would leave a key in the cache for a minute
     assert {name: client.checksum() for name, client in clients.items()} == empty
     for words in restores:
         run(lab, *words, "--yes")
