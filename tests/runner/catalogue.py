@@ -3,9 +3,11 @@
 import ast
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import cache
 
+from tests.conformance.edits import edits_by_example
 from tests.conformance.examples import examples
 from tests.e2e.support.variants import VARIABLE
 from tests.paths import ROOT
@@ -14,6 +16,8 @@ from tests.runner.files import declared_owners, relative, with_support
 from tests.runner.group import Group, When
 
 CORE = ("conformance/web", "conformance/database")
+EDITS, EDIT_STEP = "tests/conformance/edits", "test_an_edit_loses_nothing_without_a_question"
+STEPS_BEFORE_EDITS = ("test_it_is_set_up_and_verified", "test_each_node_has_the_data_that_is_written")
 SHARED_LABS = {  # the end-to-end modules that share a lab, by the name of their group
     "first": ("up", "faults"),
     "changes": ("recovery", "node_changes", "upgrade"),
@@ -66,27 +70,29 @@ def checks() -> Iterator[Group]:
 
 
 def conformance() -> Iterator[Group]:
-    """Yield a group for each example of the conformance suite."""
+    """Yield a group for each example of the conformance suite, and another for its edits, to keep both short."""
     suite = relative(sorted(ROOT.glob("tests/conformance/*.py")))
     for example in examples().values():
         name, services = f"conformance/{example.name}", [service.name for service in example.services]
-        edits = [f"tests/conformance/edits/{service}.yml" for service in services]
-        yield Group(
+        argv = (*PYTEST, "tests/conformance", "--example", example.name, "-k")
+        group = Group(
             name,
             When.CORE if name in CORE else When.CHANGED,
-            (*PYTEST, "tests/conformance", "--example", example.name),
+            (*argv, f"not {EDIT_STEP}"),
             f"The services {', '.join(services)}.",
-            (
-                *suite,
-                *relative([example.path]),
-                *services,
-                *edits,
-                *example.roles,
-                *declared_owners().get(name, ()),
-            ),
+            (*suite, *relative([example.path]), *services, *example.roles, *declared_owners().get(name, ())),
             tuple(file for file in suite if "/test_" in file),
             needs=tuple(NEEDS.findall(example.path.read_text())),
         )
+        yield group
+        if edited := [service for service in services if example.name in edits_by_example(service)]:
+            yield replace(
+                group,
+                name=f"edits/{example.name}",
+                when=When.CHANGED,
+                argv=(*argv, " or ".join((*STEPS_BEFORE_EDITS, EDIT_STEP))),
+                owns=(*suite, *relative([example.path]), *edited, *(f"{EDITS}/{it}.yml" for it in edited)),
+            )
 
 
 def end_to_end() -> Iterator[Group]:

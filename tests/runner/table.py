@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 
 from cluster_cli.platforms import PLATFORMS
 from cluster_cli.services import SERVICES
+from tests.conformance.edits import edits_by_example
 from tests.conformance.examples import examples
 from tests.paths import ROOT
 from tests.runner.catalogue import all_groups
@@ -34,10 +35,11 @@ To try a system that has never been run, see [the guide](../how-to/operating-sys
 ## Services
 
 The conformance suite sets up each service and repeats the run. Where that applies, it also kills a node under a
-client, replaces a node, restores a backup, and removes the service.
+client, replaces a node, restores a backup, and removes the service. With data and work in place, it
+tries the edits that could lose them.
 
-| Service | Roles | System | Example | Last pass |
-|---|---|---|---|---|
+| Service | Roles | System | Example | Last pass | Edits |
+|---|---|---|---|---|---|
 """
 OTHERS = """
 ## Other groups of tests
@@ -83,7 +85,8 @@ def service_rows(record: Mapping[str, Pass]) -> Iterator[str]:
             systems = ", ".join(PLATFORMS[release].title for release in releases)
             systems += "".join(f", with {text}" for text in SOFTWARE.findall(example.path.read_text()))
             last_pass = cell(record.get(f"conformance/{example.name}"))
-            yield f"| `{service.name}` | {roles} | {systems} | {link} | {last_pass} |\n"
+            edits = cell(record.get(f"edits/{example.name}")) * (example.name in edits_by_example(service.name))
+            yield f"| `{service.name}` | {roles} | {systems} | {link} | {last_pass} | {edits} |\n"
 
 
 def other_rows(record: Mapping[str, Pass]) -> Iterator[str]:
