@@ -2,6 +2,7 @@
 
 import json
 from pathlib import Path
+from typing import BinaryIO
 
 import click
 
@@ -33,6 +34,7 @@ def command(context: click.Context, cluster: str | None, output: str) -> None:
     \b
     cluster secrets -C shop                                list secrets and their purpose
     cluster secrets show stats_password -C shop            print one value
+    cluster secrets set pager_token -C shop                store the password of another service
     cluster secrets rotate stats_password -C shop          set a new value on all nodes, without an outage
     cluster secrets rekey -C shop                          encrypt the file with a new key
     """
@@ -79,6 +81,54 @@ def show(cluster: Path, name: str) -> None:
     with record_command(workspace, "secrets-show", {"secret": name}, locked=False):
         value = Secrets.open(workspace.paths.secrets, workspace.topology.name).get(name)
     click.echo(value.rstrip("\n"))
+
+
+@command.command(name="set", short_help="Store a secret from a prompt, a file or standard input.")
+@cluster_option
+@click.argument("name")
+@click.option(
+    "--file", "source", type=click.File("rb"), default="-", help="Read the value from this file.", metavar="FILE"
+)
+def set_secret(cluster: Path, name: str, source: BinaryIO) -> None:
+    """Store the secret NAME, such as the password of a fence device or the key of a bucket.
+
+    On a terminal, the command asks for the value twice, and does not show it.
+    Otherwise it reads standard input. One line end at the end is dropped. The
+    value replaces an earlier one, and reaches the nodes with the next
+    `cluster up`. For secrets that `cluster` generates, use `cluster secrets rotate`.
+
+    \b
+    cluster secrets set bmc_password -C shop
+    cluster secrets set s3_key --file key.txt -C shop
+    pass show pager | cluster secrets set pager_token -C shop
+    """
+    from cluster_cli.operations.entered_secrets import decode_value, refuse_generated, store_secret
+    from cluster_cli.render.workspace import Workspace, short_path
+
+    workspace = Workspace.open(cluster)
+    refuse_generated(workspace, name)
+    if source.isatty():
+        value = click.prompt(f"Value of {name}", hide_input=True, confirmation_prompt=True, err=True)
+    else:
+        value = decode_value(name, source.read())
+    click.echo(f"{name} is {'replaced' if store_secret(workspace, name, value) else 'stored'}")
+    click.echo(f"next: cluster up {short_path(workspace)}", err=True)
+
+
+@command.command(short_help="Open the secrets in your editor.")
+@cluster_argument
+def edit(cluster: Path) -> None:
+    """Open the decrypted secrets in $EDITOR, with `ansible-vault edit` or `sops edit`.
+
+    Use this command to delete a secret, or to give a generated one a value of
+    your own. After you delete a generated secret, run `cluster secrets accept`.
+    """
+    from cluster_cli.operations.entered_secrets import edit_secrets
+    from cluster_cli.render.workspace import Workspace, short_path
+
+    workspace = Workspace.open(cluster)
+    edit_secrets(workspace)
+    click.echo(f"next: cluster up {short_path(workspace)}", err=True)
 
 
 @command.command(short_help="Replace a secret with a new value on all nodes, without an outage.")

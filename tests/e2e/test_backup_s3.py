@@ -7,25 +7,20 @@ The last test destroys the cluster, and recovers it from the bucket. The keys co
 """
 
 import os
-import shlex
-import subprocess
-import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import NamedTemporaryFile
 
 import pytest
-
-from cluster_cli.security.secrets.store import Secrets
 
 from .conftest import Stack, lab_folder, running_lab
 from .support.backup_lab import CREATE_SITE, DIGESTS, Backups
 from .support.backup_lost import check_rebuild
 from .support.backup_points import check_random_restores
 from .support.backup_shop import Shop
-from .support.command import CLUSTER, cluster, wait_for
+from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
 from .support.drills import assert_drills_passed, drill
 from .support.object_store import BUCKET, ENDPOINT, ObjectStore, running_store
@@ -60,13 +55,6 @@ backup:
 """
 REPOSITORY = f"s3:{ENDPOINT}/{BUCKET}/e2e-s3/bak1"
 RESTORE_POINTS, TIMEOUT, LONG_TIMEOUT = 3, 300, 1200
-# A program to use as $EDITOR. It sets one key of a YAML file to a value that it reads from another file.
-EDITOR = """import sys, yaml
-name, value, file = sys.argv[1:]
-known = yaml.safe_load(open(file))
-known[name] = open(value).read()
-yaml.safe_dump(known, open(file, "w"))
-"""
 RANDOM_ROWS = "SELECT RPAD(SHA2(RAND(), 512), 1200, SHA2(RAND(), 512)) FROM seq_1_to_40000"
 Fault = Callable[["Site"], AbstractContextManager[None]]
 
@@ -143,28 +131,16 @@ def add_access_key(folder: Path, store: ObjectStore) -> None:
     for command, missing in (("up", "s3_key_id"), ("validate", "s3_key")):
         done = cluster(command, folder)
         assert done.code == 2, done
-        assert (
-            f"there is no secret {missing} (run `{open_secrets(folder).edit_command}`, and add the line"
-            in done.err
-        ), done
+        assert f"there is no secret {missing} (run `cluster secrets set {missing}`)" in done.err, done
         set_secret(folder, missing, store.key_id if missing == "s3_key_id" else store.secret)
     assert cluster("validate", folder).code == 0
 
 
-def open_secrets(folder: Path) -> Secrets:
-    """Return the secrets of the cluster."""
-    return Secrets.open(folder / "secrets.yml", "e2e-s3")
-
-
 def set_secret(folder: Path, name: str, value: str) -> None:
-    """Set a secret with the edit command that the "there is no secret" error suggests."""
-    with TemporaryDirectory() as temp_dir:
-        value_file, editor = Path(temp_dir, "typed"), Path(temp_dir, "editor.py")
-        value_file.write_text(value)
-        editor.write_text(EDITOR)
-        program, *args = shlex.split(open_secrets(folder).edit_command)
-        environment = {**os.environ, "EDITOR": shlex.join([sys.executable, str(editor), name, str(value_file)])}
-        subprocess.run([CLUSTER.parent / program, *args], env=environment, check=True)
+    with NamedTemporaryFile("w", buffering=1) as file:
+        file.write(f"{value}\n")
+        done = cluster("secrets", "set", name, "--file", file.name, "-C", folder)
+    assert done.code == 0, done
 
 
 def test_backups_are_stored_in_the_bucket(shop: Shop, site: Site) -> None:

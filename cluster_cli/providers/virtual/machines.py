@@ -15,7 +15,7 @@ from cluster_cli.nodes.ssh import MAX_PARALLEL
 from cluster_cli.providers.interface import RUNNING, Machine, Notify, Provider
 from cluster_cli.providers.virtual.guests import Guests, HostKeys
 from cluster_cli.providers.virtual.order import Mark, Order, order_for
-from cluster_cli.render.workspace import Workspace
+from cluster_cli.render.workspace import Workspace, command_line
 from cluster_cli.security.access.operator_key import ensure_operator_key
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.addresses import cluster_addresses
@@ -69,7 +69,7 @@ class VirtualMachines(Provider):
     def secret(self, name: str) -> str:
         """Return a secret that the user has to add. Raises ClusterError if it is missing."""
         if name not in self.secrets.entries():
-            hint = f"run `{self.secrets.edit_command}`, and add the line `{name}: ...`"
+            hint = f"store it: {command_line(self.workspace, f'secrets set {name}')}"
             raise ClusterError(f"there is no secret {name}", where=str(self.workspace.paths.secrets), hint=hint)
         return self.secrets.get(name)
 

@@ -93,7 +93,7 @@ class TlsAuthority:
         return (
             f"the root certificate expires on {expires:%Y-%m-%d}, and clients must then trust a new one; to "
             f"replace it earlier, in a maintenance window, remove {TLS_ROOT} and {TLS_ISSUING} with "
-            f"`{self.secrets.edit_command}`, run `cluster secrets accept` and `cluster up`, "
+            "`cluster secrets edit`, run `cluster secrets accept` and `cluster up`, "
             "and give clients the output of `cluster certs authority`"
         )
 

@@ -32,44 +32,42 @@ def refuse_missing_secrets(workspace: Workspace) -> None:
     )
 
     secrets = Secrets.open(path, workspace.topology.name)
-    if problems := list(secret_problems(workspace.topology, secrets.entries(), secrets.edit_command)):
+    if problems := list(secret_problems(workspace.topology, secrets.entries())):
         raise topology_error(workspace.paths.topology, problems)
 
 
-def secret_problems(topology: Topology, entries: Mapping[str, Secret], edit_command: str) -> Iterator[Problem]:
-    """Yield a problem for each missing or invalid secret that the topology refers to.
-
-    `edit_command` is the command with which the user edits the secrets. It appears in each problem's hint.
-    """
+def secret_problems(topology: Topology, entries: Mapping[str, Secret]) -> Iterator[Problem]:
+    """Yield a problem for each missing or invalid secret that the topology refers to."""
     for path, name in secret_references(topology):
         value = entries[name].value.strip() if name in entries else None
+        command = f"cluster secrets set {name}"
         if not value:
             message = f"there is no secret {name}" if value is None else f"the secret {name} is empty"
-            yield Problem(path, message, f"run `{edit_command}`, and add the line `{name}: ...`")
+            yield Problem(path, message, f"run `{command}`")
         elif path[-1] == "url_secret" and not value.startswith(URL_PREFIXES):
             yield Problem(
                 path,
                 f"the secret {name} is not a URL",
-                f"run `{edit_command}`, and enter a URL that begins with https:// or http://",
+                f"run `{command}`, and enter a URL that begins with https:// or http://",
             )
         elif path[-1] in ACCESS_KEY_FIELDS and not ACCESS_KEY.fullmatch(value):
             message = f"the secret {name} is not an access key: it has a space, a quote, or one of # ; % ` \\"
-            yield Problem(path, message, f"run `{edit_command}`, and enter the key as issued, on one line")
+            yield Problem(path, message, f"run `{command}`, and enter the key as issued, on one line")
         elif path[-2:] == ("kerberos", "keytab"):
-            yield from keytab_problems(topology, path, value, edit_command)
+            yield from keytab_problems(topology, path, value, command)
 
 
-def keytab_problems(topology: Topology, path: FieldPath, value: str, edit_command: str) -> Iterator[Problem]:
+def keytab_problems(topology: Topology, path: FieldPath, value: str, command: str) -> Iterator[Problem]:
     """Yield a problem if a share's keytab secret is invalid, or has no key for the share's principal."""
     kerberos = topology.shares[str(path[1])].kerberos
     assert kerberos is not None
     keytab_principals = principals(value)
     if not keytab_principals:
         message = f"the secret {kerberos.keytab} is not a base64-encoded keytab file"
-        yield Problem(path, message, f"run `{edit_command}`, and enter the whole output of `base64 -w0 FILE`")
+        yield Problem(path, message, f"run `base64 -w0 FILE | {command}`")
     elif kerberos.principal not in keytab_principals:
         message = (
             f"the keytab {kerberos.keytab} has no key for {kerberos.principal}, "
             f"only for {', '.join(keytab_principals)}"
         )
-        yield Problem(path, message, f"correct `principal`, or enter the right keytab with `{edit_command}`")
+        yield Problem(path, message, f"correct `principal`, or enter the right keytab with `{command}`")

@@ -25,9 +25,9 @@ class Sops:
         args = ["--encrypt", "--filename-override", str(path), *YAML_FORMAT_OPTIONS, "/dev/stdin"]
         return run_sops(path, args, plaintext, "encrypted")
 
-    def edit_command(self, path: Path) -> str:
+    def edit_arguments(self, path: Path) -> list[str]:
         """Return the command to edit the file `path`."""
-        return f"sops edit {path}"
+        return ["sops", "edit", str(path)]
 
     def encryption_keys(self) -> tuple[str, ...]:
         """Return no keys, because sops manages them."""

@@ -34,7 +34,7 @@ class Encryptor(Protocol):
     def encrypt(self, plaintext: bytes, path: Path) -> bytes:
         """Return the encrypted text for the file `path`."""
 
-    def edit_command(self, path: Path) -> str:
+    def edit_arguments(self, path: Path) -> list[str]:
         """Return the command to edit the file `path`."""
 
     def encryption_keys(self) -> tuple[str, ...]:
@@ -137,6 +137,13 @@ class Secrets:
                 unchanged | {name: Secret(value=value, made=timestamp) for name, value in changed.items() if value}
             )
 
+    def enter(self, name: str, value: str) -> bool:
+        """Store a value that the user supplies. Return whether the secret existed."""
+        with self.locked():
+            current = self.entries()
+            self._write(current | {name: Secret(value=value)})
+            return name in current
+
     def advance(self, name: str, generate: Callable[[], str]) -> Secret:
         """Advance a secret's rotation to its next step. `generate` supplies the new value for the first step."""
         new_value = generate()
@@ -185,11 +192,6 @@ class Secrets:
             yield
 
     @property
-    def edit_command(self) -> str:
-        """Return the command to edit the secrets."""
-        return self.encryptor.edit_command(self.path)
-
-    @property
     def _uses_sops(self) -> bool:
         return isinstance(self.encryptor, Sops)
 
@@ -201,7 +203,7 @@ class Secrets:
                 "the secrets are not a map of names to strings",
                 where=str(self.path),
                 why="the file was edited by hand",
-                hint=self.edit_command,
+                hint="correct it with `cluster secrets edit`",
             ) from None
 
     def _write(self, entries: Entries) -> None:

@@ -153,9 +153,9 @@ class Vault:
         """Return the encrypted text. During a key change, use the new key if the file `path` already uses it."""
         return encrypt(plaintext, self._key_in_use(path))
 
-    def edit_command(self, path: Path) -> str:
+    def edit_arguments(self, path: Path) -> list[str]:
         """Return the command to edit the file `path`."""
-        return f"ansible-vault edit --vault-password-file {self.key.path} {path}"
+        return ["ansible-vault", "edit", "--vault-password-file", str(self.key.path), str(path)]
 
     def _key_in_use(self, path: Path) -> bytes:
         if self.key.successor.path.exists() and path.exists():

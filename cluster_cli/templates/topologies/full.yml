@@ -540,7 +540,7 @@ backup: # backups of files and of all databases; database backups are tested by 
   #       region: eu-central-1 # default: the region that the store reports
   #       bucket_lookup: dns # or `path`; default: chosen automatically
   #       authority: store.pem # the store's CA certificate, if its CA is not a public one
-  #       access_key_id: s3_key_id # both keys are names of secrets; add them with `ansible-vault edit secrets.yml`
+  #       access_key_id: s3_key_id # both keys are names of secrets; add them with `cluster secrets set`
   #       secret_access_key: s3_key
   schedule: # systemd calendar events, in the nodes' time zone; missed backups are run later
     full: Sun 01:00
@@ -576,7 +576,7 @@ monitoring: # metrics of all nodes, and alerts
   # rules: [shop-rules.yml] # your own alerts, in Prometheus's format
   # runbooks: https://wiki.example.com/runbooks # your copy of the runbooks, to which notifications link
   # receivers: # who is notified, or `none`; only a lab may omit it
-  #   # Tokens and passwords are names of secrets (`ansible-vault edit secrets.yml`)
+  #   # Tokens and passwords are names of secrets (`cluster secrets set`)
   #   pager:
   #     webhook: {url: "https://pager.example.com/hook", token: pager_token} # or `url_secret: NAME`
   #     severities: [critical]

@@ -72,7 +72,10 @@ def usage_errors(call: str) -> Iterator[str]:
     if command is None:
         yield f"there is no verb {verb}"
         return
-    if isinstance(command, click.Group) and words[1:] and words[1] in command.commands:
+    while isinstance(command, click.Group) and words[1:] and re.fullmatch("[a-z][a-z-]*", words[1]):
+        if words[1] not in command.commands:
+            yield f"{words[0]} has no subcommand {words[1]}"
+            return
         command, words = command.commands[words[1]], words[1:]
     params = {
         option: param for param in command.get_params(context) for option in (*param.opts, *param.secondary_opts)
@@ -90,6 +93,25 @@ def usage_errors(call: str) -> Iterator[str]:
             yield f"{verb} {option} does not take {value}"
 
 
+def parser_error(call: str) -> str:
+    """Return what click says of a complete command, such as a missing argument; "" if it accepts it."""
+    command, words = cluster, split_command(call.replace(" -- ", " REST -- "))
+    context = click.Context(cluster, info_name="cluster")
+    try:
+        while True:
+            values, words, _ = command.make_parser(context).parse_args(words)
+            if not (isinstance(command, click.Group) and words):
+                break
+            if not (command := command.get_command(context, words[0])):
+                return f"there is no command {words[0]}"
+            context, words = click.Context(command, context, **command.context_settings), words[1:]
+    except click.UsageError as error:
+        return error.message
+    required = [param.name for param in command.params if param.required]
+    missing = [name for name in required if not isinstance(values.get(name), str | tuple | list)]
+    return f"too many words: {words}" if words else f"it lacks {missing}" * bool(missing and "help" not in values)
+
+
 @pytest.mark.parametrize("path", ALL_PAGES, ids=relative_name)
 def test_link_targets_exist(path: Path) -> None:
     for target, anchor in links(path):
@@ -105,6 +127,7 @@ def test_link_targets_exist(path: Path) -> None:
 def test_commands_exist(path: Path) -> None:
     wrong = [f"cluster {call}: {text}" for call in calls(path) if is_command(call) for text in usage_errors(call)]
     wrong += [f"cluster {call}: {text}" for call in calls(path, shell_only=True) for text in usage_errors(call)]
+    wrong += [f"cluster {call}: {text}" for call in calls(path, shell_only=True) if (text := parser_error(call))]
     assert wrong == []
 
 
@@ -117,6 +140,9 @@ def test_the_checks_above_can_fail() -> None:
     assert list(usage_errors("upp shop")) == ["there is no verb upp"]
     assert list(usage_errors("up shop --fast")) == ["up has no option --fast"]
     assert list(usage_errors("up shop --only wep -n web1")) == ["up --only does not take wep"]
+    assert list(usage_errors("secrets put word")) == ["secrets has no subcommand put"]
+    assert parser_error("secrets set") == "it lacks ['name']"
+    assert parser_error("secrets set word value") == "too many words: ['value']"
     assert list(usage_errors("exec -n web1 -- ls -l --all | sort")) == []
     assert list(usage_errors("status shop -o json | jq --arg")) == []
 

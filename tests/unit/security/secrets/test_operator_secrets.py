@@ -2,7 +2,6 @@
 
 import base64
 import os
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -49,8 +48,7 @@ def problems(**changed: str | None) -> list[str]:
     replaced = {name: Secret(value=value) for name, value in changed.items() if value is not None}
     secrets = {name: item for name, item in (VALID | replaced).items() if changed.get(name, "") is not None}
     return [
-        f"{'.'.join(map(str, item.path))}: {item.message}"
-        for item in secret_problems(parse(TOPOLOGY), secrets, "edit")
+        f"{'.'.join(map(str, item.path))}: {item.message}" for item in secret_problems(parse(TOPOLOGY), secrets)
     ]
 
 
@@ -82,18 +80,14 @@ backup:
 def test_access_keys_of_buckets_are_checked() -> None:
     topology = parse(BUCKET)
     assert [name for _, name in secret_references(topology)] == ["s3_id", "s3_key"]
-    messages = [
-        str(problem) for problem in secret_problems(topology, {"s3_key": Secret(value="with a space")}, "edit")
-    ]
+    messages = [str(problem) for problem in secret_problems(topology, {"s3_key": Secret(value="with a space")})]
     assert messages == [
-        "backup.store.s3.access_key_id: there is no secret s3_id (run `edit`, and add the line `s3_id: ...`)",
+        "backup.store.s3.access_key_id: there is no secret s3_id (run `cluster secrets set s3_id`)",
         "backup.store.s3.secret_access_key: the secret s3_key is not an access key: it has a space, a quote, or "
-        "one of # ; % ` \\ (run `edit`, and enter the key as issued, on one line)",
+        "one of # ; % ` \\ (run `cluster secrets set s3_key`, and enter the key as issued, on one line)",
     ]
     for value in ("AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY=", "backup:bak2", "x-y_z.~@"):
-        assert (
-            list(secret_problems(topology, dict.fromkeys(("s3_id", "s3_key"), Secret(value=value)), "edit")) == []
-        )
+        assert list(secret_problems(topology, dict.fromkeys(("s3_id", "s3_key"), Secret(value=value)))) == []
 
 
 def test_an_invalid_url_is_reported_without_its_value() -> None:
@@ -116,24 +110,8 @@ def test_commands_stop_before_any_change(
     process = fork_server.run([verb, tmp_path], os.environ)
     assert process.returncode == 2, process.stderr
     assert f"topology.yml:{line}:" in process.stderr
-    assert (
-        f"there is no secret {name} (run `{secrets.edit_command}`, and add the line `{name}: ...`)"
-        in process.stderr
-    )
+    assert f"there is no secret {name} (run `cluster secrets set {name}`)" in process.stderr
     assert "podman" not in process.stderr
-
-
-def test_the_suggested_command_edits_the_secrets(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path / "config"))
-    monkeypatch.setenv("EDITOR", "sed -i '$ a pager_token: typed'")
-    secrets = Secrets.open(tmp_path / "secrets.yml", "shop")
-    secrets.ensure("word", lambda: "w")
-    program, *args = secrets.edit_command.split()
-    subprocess.run([CLUSTER.with_name(program), *args], check=True)
-    assert {name: secret.value for name, secret in secrets.entries().items()} == {
-        "pager_token": "typed",
-        "word": "w",
-    }
 
 
 SHARE = """
@@ -159,7 +137,7 @@ def keytab_entry(principal: str) -> bytes:
 
 def keytab_errors(content: bytes) -> list[str]:
     secret = Secret(value=base64.encodebytes(content).decode())  # with line breaks
-    return [problem.message for problem in secret_problems(parse(SHARE), {"key": secret}, "edit")]
+    return [problem.message for problem in secret_problems(parse(SHARE), {"key": secret})]
 
 
 def test_a_keytab_needs_a_key_of_the_principal() -> None:

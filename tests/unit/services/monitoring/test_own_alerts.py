@@ -116,7 +116,7 @@ def test_receivers_have_all_recipients_and_the_values_of_their_secrets(folder: P
 
 
 def test_missing_secrets_of_receivers_are_named() -> None:
-    messages = [problem.message for problem in secret_problems(parse(TEXT), {}, "edit")]
+    messages = [problem.message for problem in secret_problems(parse(TEXT), {})]
     assert messages == ["there is no secret slack_url", "there is no secret pager_key"]
 
 
