@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from cluster_cli.base.node_programs import source_path
@@ -25,6 +26,7 @@ class Precheck:
         losses: Receives each node's output. It returns the losses that only the running service shows, such as
             jobs that would end. The run continues if the user accepts them.
         notes: Receives each node's output. It returns what the user should know before the run.
+        file_losses: Like `losses`, for those that depend on local files. It also receives the topology's path.
     """
 
     program: str
@@ -32,6 +34,7 @@ class Precheck:
     check: Callable[[Topology, NodeOutputs, ValidSecrets], None] = lambda *_: None
     losses: Callable[[Topology, NodeOutputs], Iterable[Loss]] = lambda *_: ()
     notes: Callable[[Topology, NodeOutputs], Iterable[str]] = lambda *_: ()
+    file_losses: Callable[[Topology, Path, NodeOutputs], Iterable[Loss]] = lambda *_: ()
 
     def request(self, topology: Topology, node: str) -> tuple[str, Sequence[str]]:
         """Return the program's source code, and its arguments for a node."""

@@ -65,6 +65,7 @@ PACKAGES = {
     # The extensions that Debian packages under other names.
     **{f"web/php:{name}": ("php-common",) for name in ("bz2", "curl")},
     **{f"web/php:{name}": (f"php-pecl-{name}",) for name in ("apcu", "zip")},
+    "web/php:fpm": ("php-fpm", "php-process"),  # with the extension posix, as on Debian
     "web/php:mysql": ("php-mysqlnd",),
     "web/php:sqlite3": ("php-pdo",),
 }

@@ -36,6 +36,15 @@ def file_problems(topology: Topology, path: Path) -> Iterator[Problem]:
             noun = "private key" if file.kind == LOGIN_KEY else file.shape
             yield Problem(file.field, f"there is no {noun} {file.name}", f"specify an existing {file.shape}")
     yield from rule_file_problems(topology, path)
+    yield from published_projects(topology, path)
+
+
+def published_projects(topology: Topology, path: Path) -> Iterator[Problem]:
+    """Report a site whose directory contains the topology, and so the cluster's secrets."""
+    for name, web in topology.web.items():
+        if web.site and path.parent.resolve().is_relative_to(resolve_path(path, web.site).resolve()):
+            message = f"{web.site} contains the topology, which would be published with the cluster's other files"
+            yield Problem(("web", name, "site"), message, "move the site's files into a directory of their own")
 
 
 def content_problems(file: LocalFile, found: Path) -> Iterator[Problem]:

@@ -19,10 +19,17 @@ from cluster_cli.topology.fields import (
 )
 
 SEGMENT = r"[A-Za-z0-9_-][A-Za-z0-9_.-]*"
+PATTERN = r"(\*|\*[A-Za-z0-9_.-]+|[A-Za-z0-9_-][A-Za-z0-9_.-]*(\*[A-Za-z0-9_.-]*)?)"
 NodeFolder = Annotated[
     str, TextFormat(f"(/{SEGMENT})+", "a directory", "such as /var/www/shop, without a trailing slash")
 ]
 Script = Annotated[str, TextFormat(rf"({SEGMENT}/)*{SEGMENT}\.php", "a script", "such as index.php")]
+ScriptPattern = Annotated[
+    str,
+    TextFormat(
+        rf"({PATTERN}/)*{PATTERN}", "a pattern for scripts", "such as index.php or admin/*.php, without **"
+    ),
+]
 Extension = Annotated[str, TextFormat(r"[a-z][a-z0-9-]*", "a PHP extension", "such as mysql or intl", 40)]
 IniName = Annotated[str, TextFormat(r"[a-z][A-Za-z0-9_.]*", "a PHP setting", "such as upload_max_filesize", 100)]
 IniText = Annotated[str, TextFormat(r"[^\x00-\x1f\x7f']*", "a value of php.ini", "one line, without '", 4000)]
@@ -53,8 +60,12 @@ class Php(Model):
     )
     scripts: tuple[Script, ...] = Field(
         default=(),
-        description="The only scripts that clients can request. Default: all .php files. Set it if clients can "
-        "upload files into the site's directory.",
+        description="The only scripts that clients can request. Default: all .php files that `user` cannot write.",
+    )
+    writable_scripts: tuple[ScriptPattern, ...] = Field(
+        default=(),
+        description="Scripts that run although `user` owns them or can write them, as in an application that "
+        "updates itself. `*` does not match `/`. Not needed with `scripts`.",
     )
     fallback: Script | None = Field(
         default="index.php",

@@ -118,6 +118,7 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
                 run.emit(Step(STAGE, note, keep=True))
             precheck.check(workspace.topology, reports[name], accepted)
             losses += precheck.losses(workspace.topology, reports[name])
+            losses += precheck.file_losses(workspace.topology, workspace.paths.topology, reports[name])
         initial_data = check_databases(workspace, reports["databases"]) if "databases" in reports else ()
         for item in initial_data:
             run.emit(Step(STAGE, item.text, item.node, keep=True))

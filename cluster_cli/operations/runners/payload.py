@@ -14,6 +14,7 @@ from cluster_cli.base.current_user import account_name
 from cluster_cli.base.files import replace
 from cluster_cli.base.keys import password
 from cluster_cli.base.paths import ClusterPaths, private_directory
+from cluster_cli.base.trees import files_below
 from cluster_cli.operations.backups.bundle import referenced_files
 from cluster_cli.render.designs import COPY_VARIABLE, merged_file
 from cluster_cli.render.workspace import Workspace
@@ -89,7 +90,7 @@ def own_files(workspace: Workspace) -> list[Path]:
     paths, files = workspace.paths, []
     designs = merged_file(paths.topology).designs if workspace.topology.extends else ()
     for path in (paths.topology, *designs, paths.grants, *referenced_files(workspace.topology, paths.topology)):
-        files += sorted(path.rglob("*")) if path.is_dir() else [path]
+        files += files_below(path).values() if path.is_dir() else [path]
     return [file for file in files if file.is_file()]
 
 

@@ -14,6 +14,7 @@ from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.web.drills import drills
 from cluster_cli.services.web.holdings import PAGES, holdings
 from cluster_cli.services.web.members import members, nodes_without_balancer
+from cluster_cli.services.web.precheck import PRECHECK
 from cluster_cli.services.web.rules import RULES
 from cluster_cli.services.web.servers import server
 from cluster_cli.services.web.variables import web_vars
@@ -104,6 +105,7 @@ WEB = Service(
     data_folders={PAGES: "the files of web sites"},
     not_backed_up={PAGES: "`up` copies it from `site`; other files belong on a share, or in `backup.files`"},
     holdings=holdings,
+    precheck=PRECHECK,
     confined=(
         Confinement(
             ("web",),

@@ -39,6 +39,11 @@ def web_vars(topology: Topology, access: Access, name: str) -> dict[str, Any]:
     }
 
 
+def php_user(topology: Topology, php: Php, node: str) -> str:
+    """Return the account that runs a site's scripts on a node."""
+    return php.user if "user" in php.model_fields_set else platform_of(topology, node).names.php_user
+
+
 def php_row(topology: Topology, php: Php, node: str, port: int) -> dict[str, Any]:
     """Return the PHP settings of a site on a node, as the role expects them."""
     # Only a load balancer in mode `http` writes X-Forwarded-For. In mode `tcp`, the header is the client's word.
@@ -48,10 +53,9 @@ def php_row(topology: Topology, php: Php, node: str, port: int) -> dict[str, Any
         if backend.mode == "http" and (node, port) in backend.node_ports
         for proxy in balancer.nodes
     }
-    user = php.user if "user" in php.model_fields_set else platform_of(topology, node).names.php_user
     return {
         **php.model_dump(mode="json"),
-        "user": user,
+        "user": php_user(topology, php, node),
         "fallback": php.fallback or "",
         "proxies": sorted(proxies),
     }

@@ -43,6 +43,7 @@ argument_specs:
               user: {type: str, required: true, description: Account that runs the scripts.}
               workers: {type: int, required: true, description: Maximum number of processes.}
               scripts: {type: list, elements: str, required: true, description: Scripts that may run. Empty for all.}
+              writable_scripts: {type: list, elements: str, description: Patterns of scripts that may run although `user` can write them.}
               fallback: {type: str, required: true, description: Script for requests without a file. Empty for none.}
               settings: {type: dict, required: true, description: Settings of php.ini.}
               proxies:

@@ -1,12 +1,8 @@
 ---
-- name: Copy the pages
-  ansible.builtin.copy:
-    src: "{{ item['site'] }}/"
-    dest: "/srv/www/{{ item['name'] }}/"
-    owner: root
-    group: root
-    mode: '0644'
-    directory_mode: '0755'
-  loop: "{{ __web_sites_with_pages }}"
+- name: Copy the pages, and remove those that were deleted
+  cluster.core.pages:
+    name: "{{ item['name'] }}"
+    source: "{{ item['site'] }}"
+  loop: "{{ __web_local_sites | rejectattr('root', 'defined') | list }}"
   loop_control:
     label: "{{ item['name'] }}"

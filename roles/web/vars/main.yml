@@ -8,7 +8,6 @@ __web_check_config: "bash -c {{ lookup('cluster.core.template', 'check.sh.j2') |
 
 # Sites that serve files instead of forwarding to an application. Sites without a `site` directory get a default page.
 __web_local_sites: "{{ web_sites | rejectattr('upstream') | list }}"
-__web_sites_with_pages: "{{ __web_local_sites | selectattr('site') | list }}"
 __web_sites_without_pages: "{{ __web_local_sites | rejectattr('site') | rejectattr('root', 'defined') | list }}"
 
 __web_pages: >-
@@ -27,6 +26,15 @@ __web_php_packages: >-
             *((['fpm'] + __web_php_sites | map(attribute='php.extensions') | flatten) | map('regex_replace', '^', 'web/php:'))) }}
 __web_php_program: /usr/local/lib/cluster/php-fpm
 __web_php_config: /etc/cluster/php-fpm.conf
+__web_php_guards: /usr/local/lib/cluster/php
+# A site that lists its scripts runs no others, so it needs no guard.
+__web_php_guard_files: >-
+  {%- set files = [] -%}
+  {%- for site in __web_php_sites if not site['php']['scripts'] -%}
+  {%-   set _ = files.append({'path': __web_php_guards ~ '/' ~ site['name'] ~ '.php',
+                              'content': lookup('cluster.core.template', 'php/guard.php.j2', template_vars={'site': site})}) -%}
+  {%- endfor -%}
+  {{ files }}
 __web_php_sockets: /run/cluster-php
 __web_php_unit: /etc/systemd/system/cluster-php.service
 

@@ -112,6 +112,20 @@ def test_manifests_are_read_as_people_save_them(tmp_path: Path) -> None:
         list(sources.manifests([str(tmp_path / "apps")]))
 
 
+def test_a_chart_honours_its_helmignore_and_follows_links(tmp_path: Path) -> None:
+    kept = ["Chart.yaml", "files/clear.yaml", "files/notes", "templates/service.yaml"]
+    for name in (*kept, "templates/service.yaml.bak", "clear.yaml", "notes/a", "files/a.key", ".git/config"):
+        publish(tmp_path / "chart" / name, b"a")
+    publish(tmp_path / "chart/.helmignore", b"# comment\r\n*.bak\r\n/clear.yaml\r\nnotes/\r\n\r\nfiles/*.key ")
+    publish(tmp_path / "common/Chart.yaml", b"name: common")
+    (tmp_path / "chart/linked").symlink_to(tmp_path / "common")
+    with tarfile.open(fileobj=io.BytesIO(sources.pack(tmp_path / "chart"))) as archive:
+        assert set(archive.getnames()) == {f"chart/{name}" for name in (*kept, "linked/Chart.yaml")}
+    (tmp_path / "common/loop").symlink_to(tmp_path / "chart")
+    with pytest.raises(ClusterError, match="is a link to a directory that contains it"):
+        sources.pack(tmp_path / "chart")
+
+
 def test_a_chart_changes_only_with_its_content(tmp_path: Path) -> None:
     publish(file := tmp_path / "chart/Chart.yaml", b"name: a")
     first = sources.pack(file.parent)

@@ -2,11 +2,11 @@
 - name: Install
   ansible.builtin.import_tasks: install.yml
 
-- name: Configure
-  ansible.builtin.import_tasks: configure.yml
-
 - name: Copy the pages of the sites
   ansible.builtin.import_tasks: ../pages.yml
+
+- name: Configure
+  ansible.builtin.import_tasks: configure.yml
 
 - name: Run PHP
   ansible.builtin.include_tasks: ../php.yml

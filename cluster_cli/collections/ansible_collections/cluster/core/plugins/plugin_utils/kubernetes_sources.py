@@ -12,14 +12,16 @@ import shutil
 import tarfile
 import urllib.request
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import partial
 from http.client import HTTPException
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
 from filelock import FileLock
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir, private_directory
+from cluster_cli.base.trees import files_below
 
 PROGRAMS = ("kubeadm", "kubelet", "kubectl")
 MANIFEST_SUFFIXES = (".yml", ".yaml", ".json")
@@ -142,13 +144,32 @@ def chart(row: Mapping[str, Any]) -> dict[str, Any]:
     return {**row, "path": "", "values": values, "archive": base64.b64encode(content).decode()}
 
 
+def ignore_rules(folder: Path) -> list[str]:
+    """Return the rules in a chart's .helmignore."""
+    lines = read_text(path).splitlines() if (path := folder / ".helmignore").exists() else []
+    rules = [rule for rule in map(str.strip, lines) if rule and not rule.startswith("#")]
+    if any("**" in rule for rule in rules):
+        raise ClusterError(f"{path} has a rule with **, which Helm refuses", hint="use * for each directory")
+    return rules
+
+
+def is_ignored(rules: Sequence[str], name: str, path: Path) -> bool:
+    """Return whether a chart leaves out a file or directory. In Helm, a rule with `!` leaves out all others."""
+    for rule in rules:
+        pattern = rule.removeprefix("!").removesuffix("/").replace("[^", "[!")
+        compared = PurePosixPath(name if "/" in pattern else path.name)
+        matches = compared.full_match(pattern.removeprefix("/")) and (path.is_dir() or not rule.endswith("/"))
+        if matches != rule.startswith("!"):
+            return True
+    return path.name.startswith(".")
+
+
 def pack(folder: Path) -> bytes:
     """Return a chart's directory as an archive. Equal files give equal bytes."""
     content = io.BytesIO()
     with tarfile.open(fileobj=content, mode="w") as archive:
-        for path in sorted(filter(Path.is_file, folder.rglob("*"))):
-            if not any(part.startswith(".") for part in path.relative_to(folder).parts):
-                entry = tarfile.TarInfo(f"chart/{path.relative_to(folder)}")
-                entry.size = path.stat().st_size
-                archive.addfile(entry, io.BytesIO(path.read_bytes()))
+        for name, path in files_below(folder, partial(is_ignored, ignore_rules(folder))).items():
+            entry = tarfile.TarInfo(f"chart/{name}")
+            entry.size = path.stat().st_size
+            archive.addfile(entry, io.BytesIO(path.read_bytes()))
     return gzip.compress(content.getvalue(), mtime=0)

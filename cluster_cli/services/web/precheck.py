@@ -1,0 +1,67 @@
+"""Name the files and scripts that a run would take offline, on a node where nothing has limited them so far."""
+
+import json
+from collections.abc import Collection, Iterator
+from pathlib import Path, PurePosixPath
+
+from cluster_cli.contract.holdings import Loss
+from cluster_cli.contract.precheck import NodeOutputs, Precheck
+from cluster_cli.services.web.holdings import PAGES
+from cluster_cli.services.web.pages import site_files
+from cluster_cli.services.web.variables import php_user
+from cluster_cli.topology import by_node
+from cluster_cli.topology.files import resolve_path
+from cluster_cli.topology.model import Topology
+
+MAX_NAMED = 5
+
+
+def arguments(topology: Topology, node: str) -> list[str]:
+    """Return the node's sites, for cluster_node/web/existing.py."""
+    sites = {
+        name: {
+            "root": web.root or f"{PAGES}/{name}",
+            "copied": bool(web.site),
+            "php_user": php_user(topology, web.php, node) if web.php and not web.php.scripts else "",
+        }
+        for name, web in by_node.webs(topology).get(node, {}).items()
+    }
+    return [json.dumps(sites)]
+
+
+def reported(outputs: NodeOutputs, site: str, key: str) -> set[str]:
+    """Return the files of a site that any node reports under a key."""
+    return {file for output in outputs.values() for file in output.get(site, {}).get(key, ())}
+
+
+def listed(files: Collection[str]) -> str:
+    """Return the first files, and how many more there are."""
+    more = len(files) - MAX_NAMED
+    return ", ".join(sorted(files)[:MAX_NAMED]) + (f" and {more} more" if more > 0 else "")
+
+
+def refused_scripts(topology: Topology, outputs: NodeOutputs) -> Iterator[Loss]:
+    """Yield a loss for each site with scripts that run now, and that PHP's account can write."""
+    for name, web in topology.web.items():
+        patterns, found = web.php.writable_scripts if web.php else (), reported(outputs, name, "writable")
+        if scripts := [it for it in found if not any(map(PurePosixPath(it).full_match, patterns))]:
+            yield Loss(
+                f"web.{name}.php",
+                f"has scripts that PHP's account can write, which will no longer run: {listed(scripts)}",
+                "give them to root, or list them in `writable_scripts`",
+            )
+
+
+def leftover_pages(topology: Topology, path: Path, outputs: NodeOutputs) -> Iterator[Loss]:
+    """Yield a loss for each site whose nodes serve files that look like copies, and that `site` lacks."""
+    for name, web in topology.web.items():
+        found = reported(outputs, name, "unrecorded")
+        if web.site and found and (files := found - site_files(resolve_path(path, web.site)).keys()):
+            yield Loss(
+                f"web.{name}.site",
+                f"lacks files that the nodes serve, which will be set aside: {listed(files)}",
+                f"copy them from {PAGES}/{name} into {web.site}",
+            )
+
+
+PRECHECK = Precheck("web.existing", arguments, losses=refused_scripts, file_losses=leftover_pages)
