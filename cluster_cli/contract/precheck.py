@@ -14,6 +14,14 @@ ValidSecrets = Mapping[str, Collection[str]]  # the valid values of each secret;
 
 
 @dataclass(frozen=True)
+class Local:
+    """What the control machine has besides the topology: the path of its file, and the names of the secrets."""
+
+    path: Path
+    secrets: Collection[str]
+
+
+@dataclass(frozen=True)
 class Precheck:
     """A program that runs on all nodes, and a function that decides from its output whether a run can begin.
 
@@ -26,7 +34,7 @@ class Precheck:
         losses: Receives each node's output. It returns the losses that only the running service shows, such as
             jobs that would end. The run continues if the user accepts them.
         notes: Receives each node's output. It returns what the user should know before the run.
-        file_losses: Like `losses`, for those that depend on local files. It also receives the topology's path.
+        local_losses: Like `losses`, for those that also depend on local files or secrets.
     """
 
     program: str
@@ -34,7 +42,7 @@ class Precheck:
     check: Callable[[Topology, NodeOutputs, ValidSecrets], None] = lambda *_: None
     losses: Callable[[Topology, NodeOutputs], Iterable[Loss]] = lambda *_: ()
     notes: Callable[[Topology, NodeOutputs], Iterable[str]] = lambda *_: ()
-    file_losses: Callable[[Topology, Path, NodeOutputs], Iterable[Loss]] = lambda *_: ()
+    local_losses: Callable[[Topology, Local, NodeOutputs], Iterable[Loss]] = lambda *_: ()
 
     def request(self, topology: Topology, node: str) -> tuple[str, Sequence[str]]:
         """Return the program's source code, and its arguments for a node."""

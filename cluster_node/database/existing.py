@@ -2,6 +2,7 @@
 
 The output has the keys:
     database: The name of the cluster's database that the server is running, or "".
+    connected: The accounts that have a session over the network.
     tables: The [schema, table] of each MariaDB table that does not use InnoDB.
 """
 
@@ -9,29 +10,35 @@ import json
 import re
 import subprocess
 from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 
 DATA = Path("/var/lib/mysql")
 SYSTEM_SCHEMAS = {"mysql", "performance_schema", "sys"}
 CLIENTS = (("mariadb", "--no-defaults", "--skip-ssl"), ("mysql", "--no-defaults"))
 CERTIFICATE = re.compile(r"^/etc/cluster/certificates/database-([^/]+)/")
+SERVER_QUERY = "SELECT @@ssl_cert; SELECT DISTINCT user FROM information_schema.processlist WHERE host LIKE '%:%'"
 # A table's .frm file names its engine by a number (enum legacy_db_type in MariaDB's sql/handler.h). Unlike
 # information_schema, these files can be read while the server is stopped, and without opening each table.
 TABLE_MARK, ENGINE_AT, PARTITIONS_ENGINE_AT = b"\xfe\x01", 3, 61
 INNODB, PARTITIONED = 12, 20
 
 
-def running_database() -> str:
-    """Return the name of the running database. In each mode, the server's certificate is named after it."""
+def query(sql: str) -> "list[str]":
+    """Return the rows of a statement; none if it fails, or if no server is running."""
     for client in CLIENTS:
-        command = [*client, "--connect-timeout=3", "-BNe", "SELECT @@ssl_cert"]
-        try:
-            output = subprocess.run(command, capture_output=True, text=True, timeout=10, check=False).stdout
-        except (OSError, subprocess.TimeoutExpired):
-            continue
-        if match := CERTIFICATE.match(output):
-            return match[1]
-    return ""
+        command = [*client, "--connect-timeout=3", "-BNe", sql]
+        with suppress(OSError, subprocess.SubprocessError):
+            done = subprocess.run(command, capture_output=True, text=True, timeout=10, check=True)
+            return done.stdout.splitlines()
+    return []
+
+
+def running_server() -> "dict[str, object]":
+    """Return `database` and `connected`. In each mode, the server's certificate is named after the database."""
+    certificate, *users = (query(SERVER_QUERY) if DATA.is_dir() else []) or [""]
+    match = CERTIFICATE.match(certificate)
+    return {"database": match[1] if match else "", "connected": users}
 
 
 def lacks_innodb(path: Path) -> bool:
@@ -56,4 +63,4 @@ def other_tables() -> "Iterator[list[str]]":
 
 def main() -> None:
     """Print the JSON object that the module's docstring describes."""
-    print(json.dumps({"database": running_database() if DATA.is_dir() else "", "tables": list(other_tables())}))
+    print(json.dumps({**running_server(), "tables": list(other_tables())}))

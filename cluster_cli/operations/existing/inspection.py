@@ -12,6 +12,7 @@ from cluster_cli.base.node_programs import source_path, with_imports
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.holdings import Loss
 from cluster_cli.contract.host import Host
+from cluster_cli.contract.precheck import Local
 from cluster_cli.nodes import sessions, ssh
 from cluster_cli.operations.existing import (
     data_machines,
@@ -118,7 +119,9 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
                 run.emit(Step(STAGE, note, keep=True))
             precheck.check(workspace.topology, reports[name], accepted)
             losses += precheck.losses(workspace.topology, reports[name])
-            losses += precheck.file_losses(workspace.topology, workspace.paths.topology, reports[name])
+            losses += precheck.local_losses(
+                workspace.topology, Local(workspace.paths.topology, secrets), reports[name]
+            )
         initial_data = check_databases(workspace, reports["databases"]) if "databases" in reports else ()
         for item in initial_data:
             run.emit(Step(STAGE, item.text, item.node, keep=True))

@@ -1,11 +1,13 @@
-"""Refuse to rename a running database, and name the tables that Galera cannot replicate."""
+"""Refuse to rename a running database. Name tables that Galera cannot replicate, and clients that are cut off."""
 
 from collections.abc import Iterator
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.holdings import Loss
-from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
+from cluster_cli.contract.precheck import Local, NodeOutputs, Precheck, ValidSecrets
+from cluster_cli.contract.secret_names import former_database_accounts
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.site_pairs import first_site
 
 MAX_NAMED_TABLES = 10
 
@@ -41,6 +43,16 @@ def unreplicated_tables(topology: Topology, outputs: NodeOutputs) -> Iterator[Lo
         )
 
 
+def connected_former_accounts(topology: Topology, local: Local, outputs: NodeOutputs) -> Iterator[Loss]:
+    """Yield a loss for each account that the run would lock, and that has a client now."""
+    for name, database in topology.databases.items():
+        first, answered = first_site(topology, name), [node for node in database.nodes if node in outputs]
+        for account in former_database_accounts(first, database.accounts, local.secrets):
+            if nodes := [node for node in answered if account in outputs[node]["connected"]]:
+                text = f"is no longer listed, so it is locked, and its clients on {', '.join(nodes)} are cut off"
+                yield Loss(f"databases.{first}.accounts.{account}", text, "list the account again")
+
+
 def conversion_advice(schema: str, table: str, *, is_replicated: bool) -> str:
     """Return how to convert a table.
 
@@ -63,4 +75,10 @@ def identifier(name: str) -> str:
     return name if name.isidentifier() else "`" + name.replace("`", "``") + "`"
 
 
-PRECHECK = Precheck("database.existing", lambda *_: (), refuse_other_database, unreplicated_tables)
+PRECHECK = Precheck(
+    "database.existing",
+    lambda *_: (),
+    refuse_other_database,
+    unreplicated_tables,
+    local_losses=connected_former_accounts,
+)

@@ -44,6 +44,7 @@ def server_vars(topology: Topology, node: str, mode: str) -> dict[str, Any]:
             }
             for account, settings in database.accounts.items()
         ],
+        "name_in_secrets": first_site(topology, database_name),
         **({"watcher": ",".join(watchers)} if watchers else {}),
         **server_options(database),
         "memory_percent": database.memory_percent,

@@ -2,10 +2,10 @@
 
 import json
 from collections.abc import Collection, Iterator
-from pathlib import Path, PurePosixPath
+from pathlib import PurePosixPath
 
 from cluster_cli.contract.holdings import Loss
-from cluster_cli.contract.precheck import NodeOutputs, Precheck
+from cluster_cli.contract.precheck import Local, NodeOutputs, Precheck
 from cluster_cli.services.web.holdings import PAGES
 from cluster_cli.services.web.pages import site_files
 from cluster_cli.services.web.variables import php_user
@@ -52,11 +52,11 @@ def refused_scripts(topology: Topology, outputs: NodeOutputs) -> Iterator[Loss]:
             )
 
 
-def leftover_pages(topology: Topology, path: Path, outputs: NodeOutputs) -> Iterator[Loss]:
+def leftover_pages(topology: Topology, local: Local, outputs: NodeOutputs) -> Iterator[Loss]:
     """Yield a loss for each site whose nodes serve files that look like copies, and that `site` lacks."""
     for name, web in topology.web.items():
         found = reported(outputs, name, "unrecorded")
-        if web.site and found and (files := found - site_files(resolve_path(path, web.site)).keys()):
+        if web.site and found and (files := found - site_files(resolve_path(local.path, web.site)).keys()):
             yield Loss(
                 f"web.{name}.site",
                 f"lacks files that the nodes serve, which will be set aside: {listed(files)}",
@@ -64,4 +64,4 @@ def leftover_pages(topology: Topology, path: Path, outputs: NodeOutputs) -> Iter
             )
 
 
-PRECHECK = Precheck("web.existing", arguments, losses=refused_scripts, file_losses=leftover_pages)
+PRECHECK = Precheck("web.existing", arguments, losses=refused_scripts, local_losses=leftover_pages)

@@ -16,6 +16,9 @@ galera_authority: /etc/cluster/certificates/ca.pem
 galera_schemas: []
 # Application accounts. meta/argument_specs.yml describes their fields.
 galera_accounts: []
+
+# NAME in the secrets database_NAME.ACCOUNT. An account that has such a secret and is not listed is locked. Empty for none.
+galera_name_in_secrets: ''
 # Name of the secret that holds the password with which standby replicas and a second site replicate from this group. Empty if the
 # database has neither standbys nor a second site.
 galera_follower_secret: ''

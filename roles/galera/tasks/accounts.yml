@@ -3,6 +3,7 @@
   cluster.core.mariadb_accounts:
     schemas: "{{ galera_schemas }}"
     accounts: "{{ __galera_accounts_with_passwords }}"
+    former: "{{ __galera_former_accounts }}"
     watcher: "{{ galera_watcher }}"
     site: "{{ galera_site }}"
     replication_passwords: >-

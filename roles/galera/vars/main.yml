@@ -89,3 +89,6 @@ __galera_all_settings: >-
   {{ {'innodb_buffer_pool_size': '128M' if __galera_in_container
      else '%dM' % ((__galera_memory_mb.stdout | default('1024', true) | int) * galera_memory_percent // 100)}
      | combine(galera_settings, {'wsrep_mode': 'STRICT_REPLICATION'}) }}
+
+__galera_former_accounts: >-
+  {{ query('cluster.core.former_accounts', galera_name_in_secrets, listed=galera_accounts) if galera_name_in_secrets else [] }}

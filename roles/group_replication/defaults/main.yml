@@ -17,6 +17,9 @@ group_replication_authority: /etc/cluster/certificates/ca.pem
 group_replication_schemas: []
 # Application accounts. meta/argument_specs.yml describes their fields.
 group_replication_accounts: []
+
+# NAME in the secrets database_NAME.ACCOUNT. An account that has such a secret and is not listed is locked. Empty for none.
+group_replication_name_in_secrets: ''
 # System account that is allowed to monitor the server through its socket. Empty for none.
 group_replication_watcher: ''
 group_replication_settings: {}

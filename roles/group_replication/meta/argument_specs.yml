@@ -54,10 +54,13 @@ argument_specs:
         type: list
         elements: str
         description: Schemas to create. The role never drops a schema.
+      group_replication_name_in_secrets:
+        type: str
+        description: NAME in the secrets database_NAME.ACCOUNT. An account that has such a secret and is not listed is locked.
       group_replication_accounts:
         type: list
         elements: dict
-        description: Application accounts. Accounts that are not listed remain unchanged.
+        description: Application accounts.
         options:
           name:
             type: str

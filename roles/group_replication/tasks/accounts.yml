@@ -3,6 +3,7 @@
   cluster.core.mysql_accounts:
     schemas: "{{ group_replication_schemas }}"
     accounts: "{{ __group_replication_logins }}"
+    former: "{{ __group_replication_former_accounts }}"
     watcher: "{{ group_replication_watcher }}"
   vars:
     __group_replication_logins: >-

@@ -12,3 +12,10 @@
 - name: Create schemas and accounts
   ansible.builtin.import_tasks: accounts.yml
   when: __group_replication_installed
+
+- name: End the sessions of accounts that are no longer listed
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'database.sessions') }}"
+    arguments: "{{ ['look' if ansible_check_mode else 'end'] + __group_replication_former_accounts }}"
+    output_as_report: true
+  when: __group_replication_former_accounts | length > 0

@@ -39,3 +39,6 @@ __group_replication_all_settings: >-
      else '%dM' % ((__group_replication_memory.stdout | default('1024', true) | int)
                    * group_replication_memory_percent // 100)}
      | combine(group_replication_settings) }}
+
+__group_replication_former_accounts: >-
+  {{ query('cluster.core.former_accounts', group_replication_name_in_secrets, listed=group_replication_accounts) if group_replication_name_in_secrets else [] }}

@@ -24,6 +24,9 @@ replication_delay: 0
 replication_schemas: []
 # Accounts of applications. meta/argument_specs.yml describes their fields.
 replication_accounts: []
+
+# NAME in the secrets database_NAME.ACCOUNT. An account that has such a secret and is not listed is locked. Empty for none.
+replication_name_in_secrets: ''
 # System account that is allowed to monitor the server over its socket. Empty for none.
 replication_watcher: ''
 replication_settings: {}

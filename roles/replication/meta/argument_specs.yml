@@ -58,10 +58,13 @@ argument_specs:
         type: list
         elements: str
         description: Schemas to create. The role never drops a schema.
+      replication_name_in_secrets:
+        type: str
+        description: NAME in the secrets database_NAME.ACCOUNT. An account that has such a secret and is not listed is locked.
       replication_accounts:
         type: list
         elements: dict
-        description: Accounts of applications. Accounts that are not listed remain unchanged.
+        description: Accounts of applications.
         options:
           name:
             type: str

@@ -19,3 +19,10 @@
     members: "{{ replication_nodes }}"
     delay: true
   when: __replication_result['delays'] | default(false) or __replication_switchover['changed'] | default(false)
+
+- name: End the sessions of accounts that are no longer listed
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'database.sessions') }}"
+    arguments: "{{ ['look' if ansible_check_mode else 'end'] + __replication_former_accounts }}"
+    output_as_report: true
+  when: __replication_former_accounts | length > 0

@@ -66,3 +66,6 @@ __replication_all_settings: >-
   {{ {'innodb_buffer_pool_size': '128M' if __replication_in_container
       else '%dM' % ((__replication_memory.stdout | default('1024', true) | int) * replication_memory_percent // 100)}
      | combine(replication_settings) }}
+
+__replication_former_accounts: >-
+  {{ query('cluster.core.former_accounts', replication_name_in_secrets, listed=replication_accounts) if replication_name_in_secrets else [] }}

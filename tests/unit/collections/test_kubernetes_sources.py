@@ -120,7 +120,8 @@ def test_a_chart_honours_its_helmignore_and_follows_links(tmp_path: Path) -> Non
     publish(tmp_path / "common/Chart.yaml", b"name: common")
     (tmp_path / "chart/linked").symlink_to(tmp_path / "common")
     with tarfile.open(fileobj=io.BytesIO(sources.pack(tmp_path / "chart"))) as archive:
-        assert set(archive.getnames()) == {f"chart/{name}" for name in (*kept, "linked/Chart.yaml")}
+        names = {name for name in archive.getnames() if not name.endswith(".sha256")}  # `publish` writes these
+        assert names == {f"chart/{name}" for name in (*kept, "linked/Chart.yaml")}
     (tmp_path / "common/loop").symlink_to(tmp_path / "chart")
     with pytest.raises(ClusterError, match="is a link to a directory that contains it"):
         sources.pack(tmp_path / "chart")

@@ -3,6 +3,7 @@
   cluster.core.mariadb_accounts:
     schemas: "{{ replication_schemas }}"
     accounts: "{{ __replication_logins }}"
+    former: "{{ __replication_former_accounts }}"
     watcher: "{{ replication_watcher }}"
     site: "{{ replication_site }}"
   no_log: true # the arguments contain passwords

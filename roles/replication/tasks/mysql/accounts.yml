@@ -3,5 +3,6 @@
   cluster.core.mysql_accounts:
     schemas: "{{ replication_schemas }}"
     accounts: "{{ __replication_logins }}"
+    former: "{{ __replication_former_accounts }}"
     watcher: "{{ replication_watcher }}"
   no_log: true # the arguments contain passwords

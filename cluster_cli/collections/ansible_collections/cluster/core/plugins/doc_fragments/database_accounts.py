@@ -9,6 +9,7 @@ class ModuleDocFragment:
     DOCUMENTATION = """
 options:
   schemas: {description: Schemas to create., type: list, elements: str, default: []}
+  former: {description: Application accounts to lock if they exist., type: list, elements: str, default: []}
   watcher:
     description: System accounts, joined by commas, that may read the server's state over the socket.
     type: str

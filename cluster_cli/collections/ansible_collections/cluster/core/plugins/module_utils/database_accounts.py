@@ -19,6 +19,7 @@ ACCOUNT = {
 ARGUMENTS = {
     "schemas": {"type": "list", "elements": "str", "default": []},
     "accounts": {"type": "list", "elements": "dict", "default": [], "options": ACCOUNT},
+    "former": {"type": "list", "elements": "str", "default": []},
     "watcher": {"type": "str", "default": ""},  # the name of the account for monitoring
 }
 

@@ -165,6 +165,13 @@ def needed_statements(
         yield from privilege_statements(account_name, grants, privileges_of(account))
 
 
+def lock_statements(server: Server, names: Iterable[str]) -> Iterator[str]:
+    """Yield the statements that lock these accounts. Their views and triggers keep working."""
+    for name in names:
+        if (name, "%") in server.accounts() and "ACCOUNT LOCK" not in server.describe(name)[0]:
+            yield f"ALTER USER `{name}`@`%` ACCOUNT LOCK"
+
+
 def require_acknowledgement(module: AnsibleModule, server: Server) -> None:
     """Fail if no replica acknowledges writes, because each statement would then wait forever."""
     deadline = time.monotonic() + REPLICA_SECONDS
@@ -204,6 +211,7 @@ def main() -> None:
     replication = {**REPLICATION_ACCOUNT, "passwords": params["replication_passwords"]}
     wanted = [*accounts, *([replication] if replication["passwords"] else [])]
     needed = list(needed_statements(server, schemas, wanted, params["watcher"]))
+    needed += lock_statements(server, params["former"])
     if needed and not module.check_mode:
         require_acknowledgement(module, server)
         server.query(";\n".join(needed) + ";\n")

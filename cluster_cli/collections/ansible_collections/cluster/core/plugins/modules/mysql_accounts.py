@@ -128,6 +128,13 @@ def needed_statements(
         yield from account_statements(server, accounts, account)
 
 
+def lock_statements(server: Server, names: Collection[str]) -> Iterator[str]:
+    """Yield the statements that lock these accounts. Their views and triggers keep working."""
+    for (name, host), (_, is_locked, _) in existing_accounts(server).items() if names else ():
+        if name in names and host == "%" and not is_locked:
+            yield f"ALTER USER `{name}`@`%` ACCOUNT LOCK"
+
+
 def require_acknowledgement(module: AnsibleModule, server: Server) -> None:
     """Fail if no replica acknowledges writes, because changing an account would then hang and block logins."""
     semi_sync = server.query("SHOW GLOBAL VARIABLES LIKE 'rpl\\_semi\\_sync\\_source\\_enabled'")
@@ -149,6 +156,7 @@ def main() -> None:
         module.exit_json(changed=False, statements=[])
     schemas, accounts = match_schema_case(server, module.params)
     needed = list(needed_statements(server, schemas, accounts, module.params["watcher"]))
+    needed += lock_statements(server, module.params["former"])
     if needed and not module.check_mode:
         require_acknowledgement(module, server)
         server.query(";\n".join(needed) + ";\n")
