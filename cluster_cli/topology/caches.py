@@ -31,6 +31,9 @@ class CacheAccount(Model):
     keys: Annotated[tuple[KeyPattern, ...], Field(min_length=1)] = Field(
         default=("*",), description="Patterns of the keys that the account can use."
     )
+    channels: tuple[KeyPattern, ...] | None = Field(
+        default=None, description="Patterns of the Pub/Sub channels that the account can use. Default: `keys`."
+    )
     rights: Literal["read", "write", "owner"] = Field(
         default="write",
         description="Privileges of the account. `read` can read keys, `write` can also change keys, and `owner` "

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, MONITORING, folder
+from cluster_cli.services.caches.channels import channel_variables
 from cluster_cli.services.caches.commands import acl_name
 from cluster_cli.services.caches.sites import nodes_by_site
 from cluster_cli.topology.addresses import address_texts
@@ -56,6 +57,7 @@ def redis_vars(topology: Topology, node: str) -> dict[str, Any]:
                 "name": account,
                 "secret": cache_account(name, account),
                 "keys": list(row.keys),
+                **channel_variables(row),
                 "rights": row.rights,
                 **({"commands": [acl_name(command) for command in row.commands]} if row.commands else {}),
             }

@@ -49,7 +49,7 @@ hardening_sysctl:
   kernel.dmesg_restrict: 1
   # A process can trace only its children, and unprivileged accounts cannot use perf.
   kernel.yama.ptrace_scope: 1
-  kernel.perf_event_paranoid: 3
+  kernel.perf_event_paranoid: 4 # Debian forbids it from 3 on, and Ubuntu from 4 on
   # Disable kernel features that many recent exploits used and that no service of the cluster needs.
   kernel.unprivileged_bpf_disabled: 1
   net.core.bpf_jit_harden: 2

@@ -80,6 +80,14 @@ argument_specs:
             elements: str
             required: true
             description: Patterns of the keys that the account can use.
+          channels:
+            type: list
+            elements: str
+            description: Patterns of the Pub/Sub channels that the account can use. The default is `keys`.
+          publish:
+            type: list
+            elements: str
+            description: Patterns of the channels to which the account can publish, if they are fewer than `channels`.
           rights:
             type: str
             required: true
