@@ -174,10 +174,13 @@ def error_message(res: RawData) -> str:
 
 
 def format_diff(res: RawData) -> str:
-    """Return the changes of a result as a unified diff."""
-    diff = res.get("diff") or []
+    """Return the changes of a result as a unified diff, with those of the items of a loop."""
+    diff, results = res.get("diff") or [], res.get("results")
     entries = [diff] if isinstance(diff, dict) else diff
-    return "\n".join(filter(None, (format_diff_entry(entry) for entry in entries if isinstance(entry, dict))))
+    results = results if isinstance(results, list) else []
+    items = [item for item in results if isinstance(item, dict) and item.get("changed")]
+    texts = (*(format_diff_entry(entry) for entry in entries if isinstance(entry, dict)), *map(format_diff, items))
+    return "\n".join(filter(None, texts))
 
 
 def format_diff_entry(entry: RawData) -> str:

@@ -99,6 +99,11 @@ def test_messages_are_plain_text_and_not_json() -> None:
     assert "hidden" in error_message({"censored": "no_log", "msg": "secret"})
 
 
+def test_a_loop_has_the_diffs_of_its_changed_items() -> None:
+    items = [{"changed": name != "b", "diff": {"prepared": name}} for name in "abc"]
+    assert format_diff({"results": items}) == "a\nc"
+
+
 def test_diffs_are_unified() -> None:
     text = format_diff({"diff": [{"before_header": "/a", "after_header": "/a", "before": "x\n", "after": "y\n"}]})
     assert text.splitlines() == ["--- /a", "+++ /a", "@@ -1 +1 @@", "-x", "+y"]
