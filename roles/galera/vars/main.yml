@@ -91,4 +91,5 @@ __galera_all_settings: >-
      | combine(galera_settings, {'wsrep_mode': 'STRICT_REPLICATION'}) }}
 
 __galera_former_accounts: >-
-  {{ query('cluster.core.former_accounts', galera_name_in_secrets, listed=galera_accounts) if galera_name_in_secrets else [] }}
+  {{ query('cluster.core.former_accounts', galera_name_in_secrets, listed=galera_accounts)
+     if galera_name_in_secrets else [] }}

@@ -41,4 +41,5 @@ __group_replication_all_settings: >-
      | combine(group_replication_settings) }}
 
 __group_replication_former_accounts: >-
-  {{ query('cluster.core.former_accounts', group_replication_name_in_secrets, listed=group_replication_accounts) if group_replication_name_in_secrets else [] }}
+  {{ query('cluster.core.former_accounts', group_replication_name_in_secrets, listed=group_replication_accounts)
+     if group_replication_name_in_secrets else [] }}

@@ -68,4 +68,5 @@ __replication_all_settings: >-
      | combine(replication_settings) }}
 
 __replication_former_accounts: >-
-  {{ query('cluster.core.former_accounts', replication_name_in_secrets, listed=replication_accounts) if replication_name_in_secrets else [] }}
+  {{ query('cluster.core.former_accounts', replication_name_in_secrets, listed=replication_accounts)
+     if replication_name_in_secrets else [] }}

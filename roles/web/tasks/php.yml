@@ -24,7 +24,9 @@
 - name: Run PHP-FPM with this configuration
   cluster.core.service_config:
     service: cluster-php
-    config: "{{ [__web_php_config] + __web_php_guard_files | map(attribute='path') | list + lookup('cluster.core.platform', 'php_settings') | list }}"
+    config: >-
+      {{ [__web_php_config] + __web_php_guard_files | map(attribute='path') | list
+         + lookup('cluster.core.platform', 'php_settings') | list }}
     restart_config: ["{{ __web_php_unit }}", "{{ __web_php_program }}"]
     check: "{{ __web_php_program }} --test --fpm-config {{ __web_php_config }}"
     healthy: test "$(systemctl is-active cluster-php)" = active
