@@ -95,7 +95,8 @@ class CoordinationData(Data):
         )
         flags = " ".join(f"-Dzookeeper.{item}" for item in properties)
         # Debian's zkCli.sh does not load the libraries for TLS.
-        shell = f"java -cp '/usr/share/java/*' {flags} org.apache.zookeeper.ZooKeeperMain -server {node}:2281"
+        main = f"org.apache.zookeeper.ZooKeeperMain -waitforconnection -server {node}:2281"
+        shell = f"java -cp '/usr/share/java/*' {flags} {main}"
         return self.stack.on(node, f"printf '%s\\n' 'addauth digest {login}' '{zookeeper}' quit | {shell}")
 
 
