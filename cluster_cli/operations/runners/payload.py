@@ -87,7 +87,7 @@ class Job:
 
 def own_files(workspace: Workspace) -> list[Path]:
     """Return the topology, and the files that it refers to."""
-    paths, files = workspace.paths, []
+    paths, files = workspace.paths, list[Path]()
     designs = merged_file(paths.topology).designs if workspace.topology.extends else ()
     for path in (paths.topology, *designs, paths.grants, *referenced_files(workspace.topology, paths.topology)):
         files += files_below(path).values() if path.is_dir() else [path]
