@@ -84,12 +84,13 @@ class Cache(Client):
 
     def contents(self) -> str:
         client = self.client()
-        return self.stack.on(
-            SERVER_NODE, f"{client} --scan | sort | sed 's/.*/echo &\\nget &/' | {client}", SECONDS
-        )
+        keys = sorted(self.stack.on(SERVER_NODE, f"{client} --scan", SECONDS).split())
+        names = " ".join(keys)
+        return names and names + self.stack.on(SERVER_NODE, f"{client} mget {names}", SECONDS)
 
     def client(self) -> str:
-        primary = self.stack.status()["caches"]["sessions"]["primary"]
+        # On a busy machine, the status can lack the primary for a moment.
+        primary = next(filter(None, (self.stack.status()["caches"]["sessions"]["primary"] for _ in range(20))))
         login = f"--user shop --pass '{self.secret('cache_sessions.shop')}' --no-auth-warning"
         return f"redis-cli -e --tls --cacert {AUTHORITY} -h {primary} {login}"
 
