@@ -35,7 +35,7 @@ LVS:
 Delayed replicas:
   page: databases
   uses: Nodes with Debian 12's MariaDB, and with MySQL. A restart without the primary ran only with bare servers of MariaDB 10.11 and 11.8.
-  lacks: [that restart on nodes, the failover after it]
+  lacks: [that restart on nodes, the failover after it, locking a removed account other than with Galera]
 Caches:
   page: caches
   uses: Killed containers stand for a loss of power, and keep their page cache.
@@ -47,7 +47,7 @@ Coordination:
 MySQL:
   page: databases
   uses: Debian's packages of 9.7, and conda-forge's build of 8.4 in a package like Ubuntu's.
-  lacks: [other packages]
+  lacks: [other packages, locking a removed account]
 Shares:
   page: shares
   uses: GlusterFS on Debian 12, on Debian 13, and on both in one pool.

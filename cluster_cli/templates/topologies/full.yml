@@ -250,7 +250,8 @@ web:
     #   extensions: [mysql, redis]
     #   user: www-data
     #   workers: 10
-    #   scripts: [index.php] # the only scripts that clients can request; default: all
+    #   scripts: [index.php] # the only scripts that clients can request; default: all that PHP cannot write
+    #   writable_scripts: [] # without `scripts`: patterns of scripts that run although PHP can write them
     #   fallback: index.php # gets the requests for which there is no file
     #   settings: {upload_max_filesize: 20M}
 
@@ -297,6 +298,7 @@ caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a
     accounts: # `cluster secrets show cache_sessions.shop` shows the password
       shop: {keys: ["*"], rights: write} # or `read`; or `owner`, which also allows listing and deleting all keys
       # jobs: {commands: [CLIENT LIST]} # further commands that the rights do not include
+      # chat: {keys: ["chat:*"], channels: ["rooms.*"]} # Pub/Sub channels; default: those that match `keys`
   # pages: {engine: memcached, nodes: [web1, web2], tls: true} # independent servers; with `accounts`, clients log in
 
 shares: # files that several nodes read and write
