@@ -15,6 +15,6 @@ slurm:
   - {remove: [slurm], asks: slurm}
   - {remove: [slurm.home], asks: slurm.home}
   - {set: {shares.files.mount.path: /srv/other}, refuses: the queue of Slurm would be lost, live: true}
-  - {rename: {shares.files: other}, set: {slurm.state: other, slurm.home: other}, asks: slurm.state}
+  - {rename: {shares.files: other}, set: {slurm.state: other, slurm.home: other}, refuses: is already the mount point, live: true}
   - {set: {databases.main.schemas: [slurm, jobs], databases.main.accounts.slurm.schemas: [jobs, slurm]}, asks: slurm.accounting}
   - {set: {slurm.users.researcher.uid: 20002}, refuses: the user researcher has the ID 20001, live: true}
