@@ -8,13 +8,14 @@ from cluster_cli.base.errors import ClusterError, Exit
 Filter = Callable[[str, Path], bool]  # gets the name below the listed directory, and the path
 
 
-def files_below(folder: Path, leaves_out: Filter = lambda *_: False) -> dict[str, Path]:
+def files_below(folder: Path, leaves_out: Filter = lambda *_: False, *, dangling: bool = False) -> dict[str, Path]:
     """Return the files below a directory by their relative names, in order.
 
     Raises ClusterError (exit 2) if a directory cannot be read, or if a link leads to one that contains it.
 
     Args:
         leaves_out: Whether to skip a file, or a directory with its content.
+        dangling: Whether to include links whose target does not exist on this machine.
     """
 
     def walk(current: Path, prefix: str, outer: frozenset[Path]) -> Iterator[tuple[str, Path]]:
@@ -26,7 +27,7 @@ def files_below(folder: Path, leaves_out: Filter = lambda *_: False) -> dict[str
                 continue
             if path.is_dir():
                 yield from walk(path, f"{name}/", outer | {real})
-            elif path.is_file():
+            elif path.is_file() or (dangling and not path.exists()):
                 yield name, path
 
     try:

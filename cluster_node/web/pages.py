@@ -28,8 +28,10 @@ Digests = Mapping[str, str]
 
 
 def digest(path: Path) -> str:
-    """Return the digest of a regular file; "" for anything else."""
-    if path.is_symlink() or not path.is_file():
+    """Return the digest of a regular file, the target of a link, and "" for anything else."""
+    if path.is_symlink():
+        return f"-> {os.readlink(path)}"
+    if not path.is_file():
         return ""
     hasher = hashlib.sha256()
     with path.open("rb") as file:
@@ -51,12 +53,12 @@ class Site:
         """Return whether a file has the wanted content, owner and mode."""
         if digest(path := self.root / name) != self.wanted[name]:
             return False
-        status = path.stat()
-        return (status.st_uid, status.st_gid, stat.S_IMODE(status.st_mode)) == (0, 0, 0o644)
+        status = path.lstat()
+        return path.is_symlink() or (status.st_uid, status.st_gid, stat.S_IMODE(status.st_mode)) == (0, 0, 0o644)
 
     def obsolete(self) -> list[str]:
         """Return the copies that are still there, and no longer wanted."""
-        return sorted(name for name in self.copies.keys() - self.wanted.keys() if (self.root / name).is_file())
+        return sorted(name for name in self.copies.keys() - self.wanted.keys() if digest(self.root / name))
 
     def compare(self) -> dict[str, object]:
         """Return the files to write and to remove, and whether the record is up to date."""
@@ -76,7 +78,9 @@ class Site:
         if archive:
             with tarfile.open(archive) as files:
                 for member in files:
-                    if content := files.extractfile(member):
+                    if member.issym():
+                        self.link(self.root / member.name, member.linkname)
+                    elif content := files.extractfile(member):
                         self.write(self.root / member.name, content)
         for name in self.obsolete():
             self.remove(name)
@@ -95,6 +99,12 @@ class Site:
             os.fchown(file.fileno(), 0, 0)
             os.fchmod(file.fileno(), 0o644)
         os.replace(file.name, path)
+
+    def link(self, path: Path, target: str) -> None:
+        """Replace a file with a link."""
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.unlink(missing_ok=True)
+        path.symlink_to(target)
 
     def remove(self, name: str) -> None:
         """Take a file offline, and delete the directories of root that this empties."""

@@ -47,6 +47,7 @@ def lab(tmp_path_factory):
     folder = lab_folder(tmp_path_factory.mktemp("published"))
     for name in (*HIDDEN, *PUBLIC):
         write(folder / "site" / name)
+    (folder / "site/shared").symlink_to("/srv/only-on-nodes")
     write(folder / "scripts/index.php", '<?php echo "index";')
     with running_lab(folder, TOPOLOGY, "--no-verify") as stack:
         for node in SERVERS:
@@ -77,6 +78,12 @@ def test_dot_files_are_hidden(lab):
     assert {name: get(name) for name in HIDDEN} == dict.fromkeys(HIDDEN, 404)
     assert {name: get(name) for name in PUBLIC} == dict.fromkeys(PUBLIC, "text")
     assert lab.on("web1", "find /srv/www -name .git") == ""
+
+
+def test_a_link_to_a_directory_of_the_nodes_stays_a_link(lab):
+    for node in SERVERS:
+        lab.on(node, "install -D -m 644 /etc/debian_version /srv/only-on-nodes/version")
+    assert get("shared/version") == lab.on("web1", "cat /etc/debian_version")
 
 
 @pytest.mark.usefixtures("lab")
@@ -125,4 +132,5 @@ def test_the_project_is_never_published(lab):
     assert "contains the topology" in up(lab, code=2)
     path.write_text(TOPOLOGY.replace(" site: site,", ""))
     up(lab)
-    assert get("docs") == 404
+    assert get("docs") == get("shared/version") == 404
+    lab.on("web1", "test -f /srv/only-on-nodes/version")

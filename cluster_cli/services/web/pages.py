@@ -18,4 +18,4 @@ def site_files(site: Path, secrets: Path | None = None) -> dict[str, Path]:
             raise ClusterError(message, hint="remove the link", code=Exit.USAGE)
         return path.name in VERSION_CONTROL
 
-    return files_below(site, leaves_out)
+    return files_below(site, leaves_out, dangling=True)  # such as a link to a share on the nodes

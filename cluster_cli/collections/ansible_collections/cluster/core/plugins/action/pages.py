@@ -21,7 +21,9 @@ OPTIONS = {"name": {"type": "str", "required": True}, "source": {"type": "str", 
 
 
 def digest(path: Path) -> str:
-    """Return the SHA-256 digest of a file."""
+    """Return the SHA-256 digest of a file, or the target of a dangling link."""
+    if not path.exists():
+        return f"-> {path.readlink()}"
     with path.open("rb") as file:
         return hashlib.file_digest(file, "sha256").hexdigest()
 
@@ -57,8 +59,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         """Send files as an archive, and return its path on the node."""
         remote = f"{self._make_tmp_path().rstrip('/')}/pages.tar"
         with NamedTemporaryFile() as local:
-            with tarfile.open(local.name, "w", dereference=True) as archive:
+            with tarfile.open(local.name, "w") as archive:
                 for name, path in files.items():
+                    archive.dereference = path.exists()
                     archive.add(path, name)
             self._transfer_file(local.name, remote)
         return remote
