@@ -15,7 +15,11 @@ LOCK_SECONDS = 30  # for the lock to reach this node by replication
 
 def sessions_of(account: str) -> "list[str]":
     """Return the IDs of an account's sessions over the network. Its name has no quotes."""
-    return query(f"SELECT id FROM information_schema.processlist WHERE user = '{account}' AND host LIKE '%:%'")
+    condition = f"user = '{account}' AND host LIKE '%:%' AND command <> 'Killed'"  # a rollback can take hours
+    rows = query(f"SELECT 'answered'; SELECT id FROM information_schema.processlist WHERE {condition}")
+    if not rows:
+        sys.exit(f"the server does not list the sessions of {account}. Next: cluster status, then cluster up")
+    return rows[1:]
 
 
 def unlocked_hosts(account: str) -> "list[str]":
@@ -36,14 +40,15 @@ def end_sessions(account: str) -> None:
         time.sleep(0.5)
     for session in sessions_of(account):
         query(f"KILL CONNECTION {session}")
-    deadline = time.monotonic() + LOCK_SECONDS
-    while sessions_of(account) and time.monotonic() < deadline:
-        time.sleep(0.2)
+    if sessions_of(account):
+        sys.exit(f"{account} still has sessions; its lock may not have arrived here. Next: cluster up")
 
 
 def main() -> None:
     """Print what happens, for the module run_program. Sessions stay if the user has an account of that name."""
     step, *accounts = sys.argv[1:]
+    if step == "look" and not query("SELECT 1"):  # `cluster plan` before the server runs
+        accounts = []
     connected = [name for name in accounts if sessions_of(name) and set(unlocked_hosts(name)) <= {"%"}]
     for account in connected if step == "end" else ():
         end_sessions(account)
