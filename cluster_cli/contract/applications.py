@@ -7,7 +7,7 @@ from cluster_cli.contract.declarations import Listener
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
-from cluster_cli.topology.sources import any_address, balancers_using, host_and_port, node_sources, nodes_by_name
+from cluster_cli.topology.sources import any_address, balancers_using, host_and_port, is_loopback, node_sources, nodes_by_name
 from cluster_cli.topology.walks import backends
 
 
@@ -54,7 +54,7 @@ def upstream_listeners(topology: Topology, managed: set[tuple[str, int]]) -> Ite
     """Yield the ports of applications behind web servers, except for the (node, port) pairs in `managed`."""
     for name, web in topology.web.items():
         host, port = host_and_port(web.upstream or "")
-        is_local = host in ("localhost", "::1") or host.startswith("127.")
+        is_local = is_loopback(host)
         hosts = web.nodes if is_local else nodes_by_name(topology).get(host, ())
         for node in hosts:
             if port and (node, port) not in managed:

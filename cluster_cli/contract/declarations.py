@@ -34,6 +34,10 @@ class Listener:
             or none of them.
         forwarded: Whether the node forwards TCP, UDP and SCTP for these ports to containers, past its usual
             filter. The firewall then drops what no other listener opens.
+        widened_by: The field of the topology with which users admit further clients. If it is set, `up` asks
+            before it shuts out a client that is connected.
+        accounts: For a port that demands no credential, the only accounts of nodes that may connect to it,
+            besides root. None admits all accounts. The firewall enforces this.
     """
 
     path: FieldPath
@@ -49,6 +53,8 @@ class Listener:
     needs_resets: bool = False
     last_port: int | None = None
     forwarded: bool = False
+    widened_by: str = ""
+    accounts: tuple[str, ...] | None = None
 
     @property
     def ports(self) -> range:

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from typing import Literal
 
 from cluster_cli.topology.backends import Backend
+from cluster_cli.topology.fields import IPNetwork
 from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
@@ -25,7 +26,9 @@ class ServiceFrontend(Frontend):
         servers: The settings of the backend.
         tls_only: Whether clients must log in over TLS. Drills and benchmarks send no plain requests there.
         box: The group in the picture that the servers belong to. Default: the entry with the field `through`.
-        clients: The nodes that can connect even if `firewall.clients` does not list them.
+        clients: The nodes that can connect in any case.
+        is_public: Whether the frontend serves the user's sites. Otherwise it is a port of data.
+        networks: The only networks of clients, if the service's own section names them.
     """
 
     mode: Literal["http", "tcp"] = "tcp"
@@ -36,6 +39,8 @@ class ServiceFrontend(Frontend):
     tls_only: bool = True
     box: FieldPath = ()
     clients: tuple[str, ...] = ()
+    is_public: bool = False
+    networks: tuple[IPNetwork, ...] = ()
 
 
 def with_service_frontends(topology: Topology, declared: Iterable[ServiceFrontend]) -> Topology:

@@ -56,10 +56,13 @@ PACKAGES = {
     "glusterfs": ("glusterfs-server",),
     "grafana": ("grafana",),
     "hadoop": (JAVA, PROCPS),
+    "hadoop/kerberos": ("krb5-user", OPENSSL, "python3-gssapi"),
     "group_replication": (*MYSQL, TIME_ZONES),
     "haproxy": (AUTHORITIES, "haproxy", SOCAT),
     "hardening": ("libpam-passwdqc", UPDATES),  # passwdqc rejects weak passwords
     "hardening/apparmor": ("apparmor",),
+    "ipsec": ("charon-systemd", KMOD, "libstrongswan-standard-plugins", "strongswan-swanctl"),
+    "kdc": ("krb5-admin-server", "krb5-kdc"),
     "keepalived": (KEEPALIVED,),
     "kubernetes": ("containerd", "containernetworking-plugins", CRYPTOGRAPHY, IPTABLES, KMOD, NFTABLES),
     "kubernetes/control_plane": (ETCD_CLIENT,),
@@ -96,7 +99,7 @@ PACKAGES = {
     "slurm_compute": ("hpcc", "libopenblas0-serial", "netpipe-openmpi", "slurmd"),
     "slurm_compute/nvidia": ("libcuda1", "linux-headers-amd64", "nvidia-kernel-dkms", "nvidia-smi"),
     "slurm_controller": (MARIADB[1], "slurm-wlm-mysql-plugin", "slurmctld", "slurmdbd"),
-    "slurm_controller/rest": ("slurm-wlm-jwt-plugin", "slurmrestd"),
+    "slurm_controller/rest": ("slurm-wlm-jwt-plugin", "slurmrestd", "stunnel4"),
     "spark": (JAVA, OPENSSL, PROCPS),
     "ssh_trust": ("openssh-client",),  # on Debian 13, installing the server does not install the client
     "standby": (*MARIADB, PYMYSQL, TIME_ZONES),

@@ -97,7 +97,12 @@ class Stats(Model):
     """Statistics page and metrics of the load balancer."""
 
     port: Port = Field(
-        default=8404, description="Port of the statistics page. Each node serves the page on its own address."
+        default=8404,
+        description="Port of the health pages, over HTTP. It redirects other requests to `tls_port`, except those "
+        "from the node itself.",
+    )
+    tls_port: Port = Field(
+        default=18404, description="Port of the statistics page, over HTTPS. Each node serves it on its own address."
     )
     allow: tuple[AnySubnet, ...] = Field(
         default=(),

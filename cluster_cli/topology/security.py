@@ -58,8 +58,14 @@ class Firewall(Model):
     )
     clients: tuple[AnySubnet, ...] = Field(
         default=(),
-        description="Networks that can use the frontends, in addition to those in `operators`. Default: any "
-        "address.",
+        description="Networks that can use your frontends and web sites, in addition to those in `operators`. "
+        "Default: any address.",
+    )
+    data: tuple[AnySubnet, ...] = Field(
+        default=(),
+        description="Networks that can reach databases, the frontends of caches, S3, Zabbix, and the APIs of "
+        "Kubernetes and Slurm, in addition to `operators` and the nodes that use them. Default: the networks in "
+        "`clients`, and none if that is not set.",
     )
     open: tuple[Opening, ...] = Field(default=(), description="Ports to open for your own software.")
     existing: Literal["open", "replace", "ignore"] | None = Field(

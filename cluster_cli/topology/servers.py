@@ -41,7 +41,7 @@ class Server(Model):
 
 
 class ServerTls(Model):
-    """TLS between the load balancer and the servers."""
+    """TLS between a proxy and the servers behind it."""
 
     name: HostName | None = Field(
         default=None,
@@ -54,6 +54,10 @@ class ServerTls(Model):
         description="File with the certificate (PEM) of the CA that signed the servers' certificates. "
         "Default: the CAs that the system trusts.",
     )
+
+
+class ClusterTls(ServerTls):
+    """TLS to servers whose certificates come from the cluster's CA. Only services declare it."""
 
 
 class Check(Model):

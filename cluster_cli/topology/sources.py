@@ -17,7 +17,6 @@ from cluster_cli.topology.fields import IPNetwork
 from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import host_names
-from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.walks import backends
 
 Sources = tuple[IPNetwork, ...]
@@ -87,6 +86,11 @@ def host_and_port(url: str) -> tuple[str, int]:
         return "", 0
 
 
+def is_loopback(host: str) -> bool:
+    """Return whether the host of a URL is the machine itself."""
+    return host in ("localhost", "::1") or host.startswith("127.")
+
+
 def sources_by_address(
     topology: Topology, names: Iterable[str], sources_by_network: SourcesByNetwork
 ) -> Iterator[tuple[str, Sources, IPv4Address | None]]:
@@ -112,28 +116,12 @@ def sources_by_address(
 
 @cached_per_topology
 def client_sources(topology: Topology) -> Sources:
-    """Return the networks that can use the frontends.
+    """Return the networks that can use public frontends.
 
     These are `firewall.clients` and the operators' networks. If `firewall.clients` is empty, anyone has access.
     """
     clients = topology.firewall.clients
     return (*clients, *operator_sources(topology)) if clients else any_address(topology)
-
-
-def application_sources(topology: Topology, path: FieldPath) -> Sources:
-    """Return the nodes whose applications use the database or cache that `path` begins with.
-
-    They need no entry in `firewall.clients`. If anyone has access, the result is empty.
-    """
-    if not topology.firewall.clients or path[0] not in ("databases", "caches"):
-        return ()
-    users = (row for row in topology.applications.values() if path[1] in getattr(row, str(path[0])))
-    nodes = tuple(node for row in users for node in row.nodes)
-    if topology.slurm and path[:2] == ("databases", topology.slurm.accounting.database):
-        nodes += topology.slurm.controllers
-    if topology.zabbix and topology.zabbix.server and path[:2] == ("databases", topology.zabbix.server.database):
-        nodes += topology.zabbix.server.nodes
-    return tuple(dict.fromkeys((*node_sources(topology, nodes), *node_sources(topology, nodes, "service"))))
 
 
 @cached_per_topology

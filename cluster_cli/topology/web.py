@@ -17,6 +17,7 @@ from cluster_cli.topology.fields import (
     UserName,
     duration_text,
 )
+from cluster_cli.topology.servers import ServerTls
 
 SEGMENT = r"[A-Za-z0-9_-][A-Za-z0-9_.-]*"
 PATTERN = r"(\*|\*[A-Za-z0-9_.-]+|[A-Za-z0-9_-][A-Za-z0-9_.-]*(\*[A-Za-z0-9_.-]*)?)"
@@ -92,6 +93,11 @@ class Web(Model):
     nodes: NodeList = Field(description="Nodes that run the web server.")
     engine: Literal["nginx", "apache"] = Field(default="nginx", description="Web server software.")
     port: Port = Field(default=80, description="Port on which the web server listens.")
+    tls_port: Port | None = Field(
+        default=None,
+        description="Port on which load balancers reach the web server with TLS, if a frontend with `tls` leads "
+        "to it. Default: 20000 plus the last four digits of `port`.",
+    )
     health_path: UrlPath = Field(
         default="/healthz", description="URL path of the page that health checks request."
     )
@@ -111,6 +117,12 @@ class Web(Model):
         description="URL of an application to which the web server forwards requests, instead of serving `site`. "
         "For example, `http://127.0.0.1:3000`, or `grpc://127.0.0.1:50051` for gRPC without TLS.",
     )
+    upstream_tls: ServerTls | None = Field(
+        default=None,
+        description="How the certificate of an `upstream` with `https://` is verified. Default: it must have the "
+        "URL's host name, and come from a CA that the system trusts, or from the cluster's for a name of the "
+        "cluster. A certificate on the loopback address is not verified.",
+    )
     scale: Scale | None = Field(
         default=None,
         description="Lets `cluster tune --apply` add servers, and delete those that it added. Only with a "
@@ -121,3 +133,8 @@ class Web(Model):
         description="Your own lines for the `server` block of nginx.conf, or for the `VirtualHost` of "
         "apache2.conf. nginx or Apache checks the lines before they are used.",
     )
+
+    @property
+    def encrypted_port(self) -> int:
+        """Return the port for load balancers that use TLS. The default lies below the ephemeral ports."""
+        return self.tls_port or 20000 + self.port % 10000

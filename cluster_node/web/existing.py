@@ -1,16 +1,21 @@
 """Print, as JSON by site, what this node serves now that the first run with limits would take offline.
 
-The argument is JSON with `root`, `copied` and `php_user` by site. The output has these keys by site:
+The argument is JSON with `root`, `copied`, `php_user` and `upstream` by site. The output has these keys by site:
+    unverified: Why the certificate of the upstream would be refused, if the site does not verify it so far.
     unrecorded: The files that look like copies from `site`, if there is no record of the copies yet.
     writable: The scripts that PHP's account can write, if the site runs without the guard so far.
 """
 
 import json
 import os
+import re
+import socket
+import ssl
 import subprocess
 import sys
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 RECORDS, PHP_CONFIG, GUARDS = "/var/lib/cluster-web", "/etc/cluster/php-fpm.conf", "/usr/local/lib/cluster/php"
 DEFAULT_PAGE = b"<p>Served by <code>"
@@ -42,11 +47,32 @@ def writable_scripts(site: str, root: str, user: str) -> "list[str]":
     return []
 
 
+def is_unverified(upstream: "dict[str, Any]") -> bool:
+    """Return whether the web server forwards to an upstream now, and does not verify its certificate."""
+    if not upstream or not os.path.exists(upstream["config"]):
+        return False
+    blocks = re.split(r"server \{|<VirtualHost", Path(upstream["config"]).read_text(encoding="utf-8"))
+    return any(upstream["url"] in it and not re.search("proxy_ssl_verify on|SSLProxyVerify", it) for it in blocks)
+
+
+def certificate_faults(upstream: "dict[str, Any]") -> "list[str]":
+    """Return why the certificate of an upstream is not valid; empty if it is, or if the upstream is down."""
+    try:
+        context = ssl.create_default_context(cafile=upstream["ca_file"])
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # as the web servers
+        with socket.create_connection((upstream["host"], upstream["port"]), 5) as connection:
+            context.wrap_socket(connection, server_hostname=upstream["name"]).close()
+    except OSError as error:
+        return [error.verify_message] if isinstance(error, ssl.SSLCertVerificationError) else []
+    return []
+
+
 def main() -> None:
     """Print the JSON object that the module's docstring describes."""
     report = {
         name: {
             "unrecorded": unrecorded_copies(name, site["root"]) if site["copied"] else [],
+            "unverified": certificate_faults(site["upstream"]) if is_unverified(site["upstream"]) else [],
             "writable": writable_scripts(name, site["root"], site["php_user"]) if site["php_user"] else [],
         }
         for name, site in json.loads(sys.argv[1]).items()

@@ -4,7 +4,9 @@ import base64
 import time
 from collections.abc import Callable, Container, Iterator
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
+from ssl import SSLError
 from typing import Any
 
 import client
@@ -222,11 +224,12 @@ def statistics_statuses(node: Any, engine: str, path: str) -> tuple[int, int]:
     credentials = base64.b64encode(f"stats:{secrets.get('stats_password')}".encode()).decode()
     stats = node.vars[f"{engine}_stats"]
     address = node.address if stats["address"] in ("*", "0.0.0.0") else stats["address"]
+    settings = Tls(tls.root_certificate(node.vars["cluster_secrets"], node.vars["cluster_name"]))
+    get = partial(client.get, node, address, stats["tls"]["port"], path, settings)
     try:
-        anonymous = client.get(node, address, stats["port"], path).status
-        return anonymous, client.get(
-            node, address, stats["port"], path, Authorization=f"Basic {credentials}"
-        ).status
+        return get().status, get(Authorization=f"Basic {credentials}").status
+    except SSLError:
+        raise
     except OSError:
         return 0, 0
 

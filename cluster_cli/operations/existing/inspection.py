@@ -15,6 +15,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.contract.precheck import Local
 from cluster_cli.nodes import sessions, ssh
 from cluster_cli.operations.existing import (
+    clients,
     data_machines,
     databases,
     disks,
@@ -98,6 +99,8 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
     probes += [holdings.PROBE, empty_stores.PROBE]
     if logins.STAGE in stages and not workspace.topology.traits.disposable:
         probes.append("logins")
+    if clients.STAGE in stages:
+        probes.append(clients.PROBE)
     if databases.STAGES & set(stages):
         probes.append("databases")
     if uses := disks.declared_disks(workspace.topology, stages):
@@ -114,6 +117,7 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
         accepted = {name: secret.accepted_values.values() for name, secret in secrets.items()}
         record = holdings.newest_record(workspace.topology, reports[holdings.PROBE])
         losses = holdings.losses(workspace.topology, record)
+        losses += clients.losses(workspace.topology, reports.get(clients.PROBE, {}))
         for name, precheck in prechecks.items():
             for note in precheck.notes(workspace.topology, reports[name]):
                 run.emit(Step(STAGE, note, keep=True))
@@ -129,8 +133,8 @@ def inspect_nodes(run: Run, nodes: Sequence[str], stages: Collection[str]) -> In
         replaced = list(services.replaced(workspace.topology, workspace.render(), in_use, stages))
         for node, report in reports.get("servers", {}).items():
             replaced += servers.servers_in_use(workspace.topology, node, report, in_use[node], stages)
-        for node, losses in reports.get("logins", {}).items():
-            replaced += logins.lost_logins(node, losses, in_use[node]["accepted"])
+        for node, report in reports.get("logins", {}).items():
+            replaced += logins.lost_logins(node, report, in_use[node]["accepted"])
         systems = reports["releases"]
         preparations = {node: releases.preparations(workspace.topology, node, systems[node]) for node in systems}
         without_python = tuple(node for node in systems if systems[node].get("lacks_python"))
@@ -182,6 +186,8 @@ def run_probes(run: Run, nodes: Sequence[str], probes: Sequence[str]) -> dict[st
             return probe_source(name), holdings.probe_arguments(topology)
         if name == empty_stores.PROBE:
             return probe_source(name), empty_stores.probe_arguments(topology, node)
+        if name == clients.PROBE:
+            return probe_source(name), clients.probe_arguments(topology, node)
         if name == "disks":
             return disks.source(), disks.devices_on(topology, node)
         if name == "servers":

@@ -55,7 +55,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     if variables := memcached_vars(cluster.topology, node):
         monitored = bool(variables["memcached_metrics_seconds"])
         units, files = (UNIT, *([METRICS_UNIT] if monitored else [])), (METRICS_FILE,) if monitored else ()
-        yield Role("memcached", variables, ("memcached",), units, files)
+        yield Role("memcached", variables, ("memcached", "memcached/sasl"), units, files)
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from cluster_cli.contract.declarations import Listener
 from cluster_cli.topology.addresses import cluster_addresses
+from cluster_cli.topology.data_sources import DATA_FIELD, data_sources
 from cluster_cli.topology.databases import (
     DATABASE_PORT,
     DOORBELL_PORT,
@@ -16,7 +17,7 @@ from cluster_cli.topology.databases import (
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.site_pairs import other_site_nodes
-from cluster_cli.topology.sources import application_sources, balancers_using, client_sources, node_sources
+from cluster_cli.topology.sources import balancers_using, node_sources
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:
@@ -25,7 +26,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     for name, database in topology.databases.items():
         path: FieldPath = ("databases", name)
         members, server = node_sources(topology, database.voters), PROCESS_NAMES[database.engine]
-        clients = client_sources(topology) + application_sources(topology, path)
+        clients = () if database.through else data_sources(topology, path, database.nodes)
         for node in database.nodes:
             balancers = node_sources(topology, balancers_using(topology, node, DATABASE_PORT))
             sources = balancers if database.through else clients
@@ -43,6 +44,7 @@ def listeners(topology: Topology) -> Iterator[Listener]:
                 # reconnects, a MariaDB primary waits for the replica's old connection to end, and nobody can log
                 # in during that wait. Without a reset, the old connection would end only after 15 minutes.
                 needs_resets=database.mode == "replication",
+                widened_by="" if database.through else DATA_FIELD,
             )
             checkers = node_sources(topology, balancers_using(topology, node, DOORBELL_PORT))
             yield Listener(

@@ -4,9 +4,11 @@ from ipaddress import IPv6Network, ip_network
 from typing import Any
 
 from cluster_cli.contract.declarations import Listener
-from cluster_cli.contract.service import Cluster
+from cluster_cli.contract.service import Cluster, Services, managed_listeners
 from cluster_cli.services.firewall.lvs import lvs_openings, tunnel_rules, untracked
+from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.by_node import balancer_of
+from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.fields import SECOND, IPAddress
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.sources import collapse_sources
@@ -32,6 +34,7 @@ def firewall_vars(cluster: Cluster, name: str) -> dict[str, Any]:
         "firewall_enabled": enabled,
         "firewall_rules": rules(cluster, name) if enabled or may_open else [],
         **({"firewall_resets": resets} if resets else {}),
+        **({"firewall_guards": guards} if enabled and (guards := guard_rules(cluster, name)) else {}),
         **({"firewall_untracked": stateless} if stateless else {}),
         **({"firewall_forwarded": guarded} if guarded else {}),
         **({"firewall_existing": existing} if existing else {}),
@@ -85,6 +88,25 @@ def reset_rules(cluster: Cluster, name: str) -> list[Rule]:
         for listener in others
         if listener.needs_resets and listener.path in service_paths and listener.address
     ]
+
+
+def guard_rules(cluster: Cluster, name: str) -> list[Rule]:
+    """Return the ports, on this node or on those that it may reach, that only some of its accounts may use."""
+    topology, rows = cluster.topology, []
+    addresses = cluster_addresses(topology)
+    for listener in guarded_listeners(topology, cluster.services):
+        is_own = listener.node == name
+        if is_own or any(addresses[name] in source for source in listener.sources):
+            address = listener.address or (None if is_own else addresses[listener.node])
+            ports = [listener.port, listener.ports[-1]]
+            rows.append({"address": str(address or ""), "ports": ports, "accounts": list(listener.accounts or ())})
+    return rows
+
+
+@cached_per_topology
+def guarded_listeners(topology: Topology, services: Services) -> list[Listener]:
+    """Return the ports that admit only some accounts."""
+    return [listener for listener in managed_listeners(topology, services) if listener.accounts is not None]
 
 
 def is_ipv6(text: str) -> bool:

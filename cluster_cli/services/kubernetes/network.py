@@ -88,6 +88,7 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
             box=(*SECTION, "workers") if "ingress" in field and kubernetes.workers else SECTION,
             tls_only=servers["mode"] == "tcp",
             clients=kubernetes.nodes,
+            is_public="ingress" in field,
         )
 
     api = {

@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.base.addresses import is_address
+from cluster_cli.contract.certificate_files import CA_FILE
 from cluster_cli.contract.connection import Access
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.backends import LOAD_AGENT_PORT, Backend
@@ -13,7 +14,8 @@ from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.health_page import health_path, managed_health_path
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import host_entries
-from cluster_cli.topology.servers import Check, Server, ServerTls
+from cluster_cli.topology.servers import Check, ClusterTls, Server, ServerTls
+from cluster_cli.topology.web_hops import certificate_name, is_encrypted, tls_ports
 
 FAST_CHECK_DIVISOR = 5  # a server that just failed is checked five times as often
 MAX_SCALED_WEIGHT = 250  # keepalived gets a weight as an exit code
@@ -25,8 +27,18 @@ def backends_vars(topology: Topology, balancer: str, access: Access) -> list[dic
     settings = topology.load_balancers[balancer]
     return [
         backend_vars(topology, settings.engine, name, backend, access)
+        | (encryption_vars(topology, backend, access) if is_encrypted(topology, settings, name, backend) else {})
         for name, backend in settings.backends.items()
     ]
+
+
+def encryption_vars(topology: Topology, backend: Backend, access: Access) -> dict[str, Any]:
+    """Return the variables with which a backend uses the TLS ports of the cluster's web servers."""
+    rows = zip(servers_vars(topology, backend), backend.all_servers.values(), strict=True)
+    return {
+        "tls": tls_vars(ClusterTls(name=certificate_name(topology)), access),
+        "servers": [row | {"tls_port": tls_ports(topology)[str(server.node), row["port"]]} for row, server in rows],
+    }
 
 
 def backend_vars(topology: Topology, engine: str, name: str, backend: Backend, access: Access) -> dict[str, Any]:
@@ -63,7 +75,8 @@ def cookie_name(backend: str) -> str:
 
 def tls_vars(tls: ServerTls, access: Access) -> dict[str, Any]:
     """Return the TLS settings for backend servers. `authority` is a path on the control machine, or empty."""
-    return {"name": tls.name or "", "verify": tls.verify, "authority": file_path(access, tls.authority)}
+    own = {"ca_file": CA_FILE} if isinstance(tls, ClusterTls) else {}
+    return {"name": tls.name or "", "verify": tls.verify, "authority": file_path(access, tls.authority), **own}
 
 
 def file_path(access: Access, name: str | None) -> str:

@@ -1,4 +1,4 @@
-"""Declare the certificates of frontends that use TLS."""
+"""Declare the certificates of load balancers, and of their frontends that use TLS."""
 
 from collections.abc import Iterator
 from typing import Literal
@@ -9,15 +9,24 @@ from cluster_cli.contract.declarations import Certificate
 from cluster_cli.topology.by_node import balancer_of
 from cluster_cli.topology.frontends import Frontend, ServerCertificate
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.names import virtual_names
+from cluster_cli.topology.names import domain, virtual_names
+
+OWN_CERTIFICATE = "balancer"  # for the statistics page and the other load balancers
+
+
+def common_name(topology: Topology) -> str:
+    """Return the name that the own certificates of all load balancers have."""
+    return f"load-balancers.{domain(topology)}"
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield the certificates of all frontends with TLS."""
+    """Yield the certificate of the load balancer itself, and those of all frontends with TLS."""
     entry = balancer_of(topology, node)
     if entry is None:
         return
     balancer_name, balancer = entry
+    if balancer.engine != "lvs":
+        yield Certificate(OWN_CERTIFICATE, (common_name(topology),), usage="both", combined=True)
     names, vips = virtual_names(topology, balancer)
     for frontend_name, frontend in balancer.frontends.items():
         for number, certificate in enumerate(frontend.tls.all_certificates if frontend.tls else ()):

@@ -6,8 +6,9 @@ from typing import Any
 from cluster_cli.contract.certificate_files import CA_FILE, MONITORING, folder
 from cluster_cli.contract.connection import NO_PATHS, Access
 from cluster_cli.services.load_balancer.backend_variables import backends_vars
+from cluster_cli.services.load_balancer.certificates import OWN_CERTIFICATE, common_name
 from cluster_cli.services.load_balancer.frontend_variables import frontend_vars
-from cluster_cli.services.load_balancer.listeners import SHARED_TABLES_PORT, peer_nodes
+from cluster_cli.services.load_balancer.listeners import SHARED_TABLES_PORT, SHARED_TABLES_TLS_PORT, peer_nodes
 from cluster_cli.topology.addresses import address_texts, frontend_addresses, traffic_addresses
 from cluster_cli.topology.by_node import balancer_of
 from cluster_cli.topology.caches import CHECK_ACCOUNT, cache_account
@@ -63,6 +64,12 @@ def peers_vars(topology: Topology, name: str, balancer: str, address_of: Mapping
         "haproxy_peers": [
             {"name": node, "address": address_of[node], "port": SHARED_TABLES_PORT} for node in peers
         ],
+        "haproxy_peers_tls": {
+            "port": SHARED_TABLES_TLS_PORT,
+            "certificate": folder(OWN_CERTIFICATE),
+            "authority": CA_FILE,
+            "name": common_name(topology),
+        },
     }
 
 
@@ -81,7 +88,8 @@ def wildcard_addresses(topology: Topology) -> tuple[str, ...]:
 def stats_vars(topology: Topology, balancer: LoadBalancer, address: str) -> dict[str, Any]:
     """Return the address of the statistics page, and the networks that can read it."""
     allow = collapse_sources(topology, statistics_readers(topology, balancer))
-    return {"address": address, "port": balancer.stats.port, "allow": allow}
+    tls = {"port": balancer.stats.tls_port, "certificate": folder(OWN_CERTIFICATE)}
+    return {"address": address, "port": balancer.stats.port, "allow": allow, "tls": tls}
 
 
 def haproxy_metrics_vars(topology: Topology, node: str) -> dict[str, Any]:

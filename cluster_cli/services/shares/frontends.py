@@ -32,14 +32,15 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
     first_shares = {share.nfs.through: name for name, share in reversed(topology.shares.items()) if share.nfs}
     for balancer, name in first_shares.items():
         share = topology.shares[name]
-        networks = " ".join(map(str, share.nfs.networks if share.nfs else ()))
+        networks = share.nfs.networks if share.nfs else ()
         yield ServiceFrontend(
             balancer=balancer,
             through=("shares", name, "nfs", "through"),
             port_field=("shares", name, "nfs"),
             bind=NFS_PORT,
             backend=NAME,
-            config=f"tcp-request connection reject unless {{ src {networks} }}",
+            config=f"tcp-request connection reject unless {{ src {' '.join(map(str, networks))} }}",
+            networks=networks,
             servers=nfs_backend(share),
             tls_only=False,
         )

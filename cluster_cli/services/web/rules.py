@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.services.web.upstreams import upstreams_can_be_verified
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 
@@ -69,4 +70,5 @@ RULES = (
     files_have_one_source,
     php_fallback_may_run,
     servers_can_be_scaled,
+    upstreams_can_be_verified,
 )

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.declarations import Confinement, Listener, RestartableUnit
+from cluster_cli.contract.declarations import Certificate, Confinement, Listener, RestartableUnit
 from cluster_cli.contract.picture import (
     CLIENTS,
     Group,
@@ -17,12 +17,14 @@ from cluster_cli.services.web.members import members, nodes_without_balancer
 from cluster_cli.services.web.precheck import PRECHECK
 from cluster_cli.services.web.rules import RULES
 from cluster_cli.services.web.servers import server
+from cluster_cli.services.web.upstreams import upstream_tls
 from cluster_cli.services.web.variables import web_vars
 from cluster_cli.topology import by_node
 from cluster_cli.topology.addresses import NetworkName
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.platforms import names_of
 from cluster_cli.topology.problems import FieldPath
+from cluster_cli.topology.servers import ClusterTls
 from cluster_cli.topology.sources import (
     Sources,
     balancers_using,
@@ -32,6 +34,7 @@ from cluster_cli.topology.sources import (
     sources_by_address,
     web_nodes_using,
 )
+from cluster_cli.topology.web_hops import certificate_name, encrypting_balancers
 
 PHP_UNIT = "cluster-php"
 
@@ -78,6 +81,17 @@ def listeners(topology: Topology) -> Iterator[Listener]:
             program = server(names_of(topology, [node]), web.engine).unit
             for _, sources, address in sources_by_address(topology, [node], sources_by_network):
                 yield Listener(path, node, web.port, f"web {name}", program, sources, destination=address)
+            if encrypting := node_sources(topology, encrypting_balancers(topology).get((node, web.port), ())):
+                path = ("web", name, "tls_port")
+                yield Listener(path, node, web.encrypted_port, f"web {name} over TLS", program, encrypting)
+
+
+def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
+    """Yield the certificate for load balancers. With it comes the CA, which an `upstream` may need."""
+    webs = by_node.webs(topology).get(node, {}).values()
+    is_encrypted = any((node, web.port) in encrypting_balancers(topology) for web in webs)
+    if is_encrypted or any(isinstance(upstream_tls(topology, web), ClusterTls) for web in webs):
+        yield Certificate("web", (certificate_name(topology),))
 
 
 def picture(topology: Topology) -> Iterator[Group | Link]:
@@ -97,6 +111,8 @@ WEB = Service(
     picture=picture,
     rules=RULES,
     listeners=listeners,
+    certificates=certificates,
+    needs=("certificates",),
     members=members,
     restartable_units=restartable_units,
     log_files=log_files,

@@ -3,14 +3,18 @@
 from pathlib import Path
 from typing import Any
 
+from cluster_cli.contract.certificate_files import CA_FILE
 from cluster_cli.contract.connection import Access
+from cluster_cli.services.web.upstreams import upstream_tls
 from cluster_cli.topology import by_node
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.platforms import platform_of
+from cluster_cli.topology.servers import ClusterTls
 from cluster_cli.topology.walks import backends
-from cluster_cli.topology.web import Php
+from cluster_cli.topology.web import Php, Web
+from cluster_cli.topology.web_hops import encrypting_balancers
 from cluster_cli.topology.zabbix import WEB_STATUS_PORT
 
 
@@ -30,6 +34,8 @@ def web_vars(topology: Topology, access: Access, name: str) -> dict[str, Any]:
                 "health_path": web.health_path,
                 "site": str(resolve_path(Path(access.topology), web.site)) if web.site else "",
                 "upstream": web.upstream or "",
+                **({"tls_port": web.encrypted_port} if (name, web.port) in encrypting_balancers(topology) else {}),
+                **upstream_vars(topology, access, web),
                 **({"root": web.root} if web.root else {}),
                 **({"php": php_row(topology, web.php, name, web.port)} if web.php else {}),
                 **({"config": web.config} if web.config else {}),
@@ -37,6 +43,15 @@ def web_vars(topology: Topology, access: Access, name: str) -> dict[str, Any]:
             for key, web in services.items()
         ],
     }
+
+
+def upstream_vars(topology: Topology, access: Access, web: Web) -> dict[str, Any]:
+    """Return the name and the CA of the application's certificate; empty if it is not verified."""
+    if not (tls := upstream_tls(topology, web)):
+        return {}
+    authority = str(resolve_path(Path(access.topology), tls.authority)) if tls.authority else ""
+    own = {"ca_file": CA_FILE} if isinstance(tls, ClusterTls) else {}
+    return {"upstream_tls": {"name": tls.name, "authority": authority, **own}}
 
 
 def php_user(topology: Topology, php: Php, node: str) -> str:

@@ -8,6 +8,9 @@ firewall_rules: []
 # Servers that get a TCP reset if they send a packet that belongs to no known connection. Each has an `address` and a `port`.
 firewall_resets: []
 
+# Ports to which only root and some accounts of this node may connect: {address, ports, accounts}.
+firewall_guards: []
+
 # Virtual services of LVS, whose packets bypass connection tracking: {protocol, address, port}.
 firewall_untracked: []
 

@@ -61,6 +61,14 @@ argument_specs:
             type: int
             required: true
             description: TCP port of the server.
+      firewall_guards:
+        type: list
+        elements: dict
+        description: TCP ports to which only root and some accounts of this node may connect.
+        options:
+          address: {type: str, required: true, description: IPv4 address of the server. Empty for all addresses of this node.}
+          ports: {type: list, elements: int, required: true, description: The first and the last port.}
+          accounts: {type: list, elements: str, required: true, description: The accounts. Missing ones are created as system accounts.}
       firewall_forwarded:
         type: list
         elements: list

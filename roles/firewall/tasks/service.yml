@@ -1,4 +1,14 @@
 ---
+# The rules have numbers, so they also load if an account has been deleted.
+- name: Look up the accounts that may use guarded ports
+  ansible.builtin.user:
+    name: "{{ item }}"
+    system: true
+    create_home: false
+  loop: "{{ firewall_guards | map(attribute='accounts') | flatten | unique }}"
+  register: __firewall_accounts
+  when: firewall_guards | length > 0
+
 - name: Load the rules, and restore the old ones if the control machine loses access
   cluster.core.firewall:
     state: "{{ 'present' if firewall_enabled else 'absent' }}"

@@ -29,3 +29,6 @@ haproxy_extra_config: ''
 # The name of this node, and all load balancers as {name, address, port}. Only backends with one_at_a_time need these variables.
 haproxy_node: "{{ inventory_hostname }}"
 haproxy_peers: []
+
+# How the load balancers in haproxy_peers reach each other, as {port, certificate, authority, name}.
+haproxy_peers_tls: {}

@@ -135,6 +135,9 @@ argument_specs:
                 type: bool
                 required: true
                 description: Whether the servers' certificates are verified.
+              ca_file:
+                type: str
+                description: File on the node with the CA certificates, if `authority` is empty. By default, those of the system.
               authority:
                 type: str
                 required: true
@@ -231,6 +234,9 @@ argument_specs:
                 type: str
                 required: true
                 description: Name of the server.
+              tls_port:
+                type: int
+                description: Port that is used instead of `port`, for a server that speaks TLS on another one.
               address:
                 type: str
                 required: true
@@ -258,6 +264,12 @@ argument_specs:
         type: dict
         description: Statistics of the load balancer.
         options:
+          tls:
+            type: dict
+            description: Where the statistics are served over HTTPS. Other machines are then redirected there.
+            options:
+              port: {type: int, required: true, description: Port to listen on.}
+              certificate: {type: str, required: true, description: Directory with the certificate.}
           address:
             type: str
             required: true
@@ -290,6 +302,11 @@ argument_specs:
       haproxy_node:
         type: str
         description: Name of this node among haproxy_peers.
+      haproxy_peers_tls:
+        type: dict
+        description: >-
+          Required with haproxy_peers. The `port` on which they reach each other, the directory `certificate`, the file `authority`,
+          and the `name` that their certificates have.
       haproxy_peers:
         type: list
         elements: dict

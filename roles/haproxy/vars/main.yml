@@ -113,14 +113,19 @@ __haproxy_ciphers:
 __haproxy_curves: [X25519, prime256v1, secp384r1]
 __haproxy_hsts_seconds: 15768000 # half a year
 
-# Directories of certificates. A renewed certificate causes a reload.
+# Directories of certificates, and the cluster's CA. A renewed certificate causes a reload.
 __haproxy_certificates: >-
   {{ haproxy_frontends | selectattr('tls', 'defined') | map(attribute='tls.certificate') | list
      + haproxy_frontends | selectattr('tls', 'defined') | selectattr('tls.certificates', 'defined')
      | map(attribute='tls.certificates') | flatten
-     + ([haproxy_metrics['certificate']] if haproxy_metrics else []) }}
+     + ([haproxy_metrics['certificate']] if haproxy_metrics else [])
+     + ([haproxy_stats['tls']['certificate']] if haproxy_stats['tls'] is defined else [])
+     + (haproxy_backends | selectattr('tls.ca_file', 'defined') | map(attribute='tls.ca_file') | list
+        + ([haproxy_peers_tls['authority']] if haproxy_peers else [])) | unique }}
 
-__haproxy_metrics_binds: "{{ [haproxy_metrics['address'] ~ ':' ~ haproxy_metrics['port']] if haproxy_metrics else [] }}"
+__haproxy_tls_binds: >-
+  {{ ([haproxy_metrics['address'] ~ ':' ~ haproxy_metrics['port']] if haproxy_metrics else [])
+     + ([haproxy_stats['address'] ~ ':' ~ haproxy_stats['tls']['port']] if haproxy_stats['tls'] is defined else []) }}
 
 # Hashes of the Authorization header (RFC 7617) for each valid password. During a rotation, two passwords are valid.
 __haproxy_stats_digests: >-

@@ -138,6 +138,9 @@ argument_specs:
                 type: bool
                 required: true
                 description: Whether the servers' certificates are verified.
+              ca_file:
+                type: str
+                description: File on the node with the CA certificates, if `authority` is empty. By default, those of the system.
               authority:
                 type: str
                 required: true
@@ -229,6 +232,9 @@ argument_specs:
                 type: str
                 required: true
                 description: Name of the server.
+              tls_port:
+                type: int
+                description: Port that is used instead of `port`, for a server that speaks TLS on another one.
               address:
                 type: str
                 required: true
@@ -250,6 +256,12 @@ argument_specs:
         type: dict
         description: Statistics of the load balancer.
         options:
+          tls:
+            type: dict
+            description: Where the statistics are served over HTTPS. Other machines are then redirected there.
+            options:
+              port: {type: int, required: true, description: Port to listen on.}
+              certificate: {type: str, required: true, description: Directory with the certificate.}
           address:
             type: str
             required: true

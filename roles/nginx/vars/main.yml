@@ -73,4 +73,6 @@ __nginx_hsts_seconds: 15768000 # half a year
 __nginx_certificates: >-
   {{ nginx_frontends | selectattr('tls', 'defined') | map(attribute='tls.certificate') | list
      + nginx_frontends | selectattr('tls', 'defined') | selectattr('tls.certificates', 'defined')
-     | map(attribute='tls.certificates') | flatten }}
+     | map(attribute='tls.certificates') | flatten
+     + ([nginx_stats['tls']['certificate']] if nginx_stats['tls'] is defined else [])
+     + nginx_backends | selectattr('tls.ca_file', 'defined') | map(attribute='tls.ca_file') | unique }}

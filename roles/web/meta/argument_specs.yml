@@ -32,6 +32,16 @@ argument_specs:
             type: str
             required: true
             description: URL of an application that receives all requests except health checks. Empty for none.
+          tls_port:
+            type: int
+            description: Further port, on which load balancers connect with TLS.
+          upstream_tls:
+            type: dict
+            description: How the certificate of the upstream is verified. Without this, it is not.
+            options:
+              name: {type: str, required: true, description: Name that it must have.}
+              authority: {type: str, required: true, description: 'File with its CA on the control machine, or empty.'}
+              ca_file: {type: str, description: 'File with its CA on the node, if `authority` is empty. By default, those of the system.'}
           root:
             type: str
             description: Directory on the node that is served instead of /srv/www/NAME.

@@ -18,7 +18,24 @@ __web_pages: >-
                               'content': lookup('cluster.core.template', 'index.html.j2',
                                                 template_vars={'__web_site': site})}) -%}
   {%- endfor -%}
+  {%- for site in __web_verifying_sites if site['upstream_tls']['authority'] -%}
+  {%-   set _ = files.append({'path': __web_ca_files[site['name']],
+                              'content': lookup('ansible.builtin.file', site['upstream_tls']['authority'], rstrip=false)}) -%}
+  {%- endfor -%}
   {{ files }}
+
+__web_certificate: /etc/cluster/certificates/web
+__web_tls_sites: "{{ web_sites | selectattr('tls_port', 'defined') | list }}"
+__web_verifying_sites: "{{ web_sites | selectattr('upstream_tls', 'defined') | list }}"
+# The file with the CAs of each site's upstream.
+__web_ca_files: >-
+  {%- set files = {} -%}
+  {%- for site in __web_verifying_sites -%}
+  {%-   set _ = files.update({site['name']: '/etc/cluster/web-authorities/' ~ site['name'] ~ '.pem' if site['upstream_tls']['authority']
+                              else site['upstream_tls']['ca_file'] | default(lookup('cluster.core.platform', 'ca_bundle'))}) -%}
+  {%- endfor -%}
+  {{ files }}
+__web_tls_files: "{{ ([__web_certificate] if __web_tls_sites else []) + __web_ca_files.values() | unique }}"
 
 __web_php_sites: "{{ web_sites | selectattr('php', 'defined') | list }}"
 __web_php_packages: >-

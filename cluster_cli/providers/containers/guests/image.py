@@ -19,10 +19,11 @@ PROGRAMS = ("agent.py", "init.sh", "start.py")
 ROLE_PACKAGES = (
     *("audit/kernel", "hardening/apparmor"),
     *("corosync", "corosync/device", "fencing/agent:ipmilan", "pacemaker"),
+    *("certificates", "ipsec"),
 )
 CONTAINERFILE = """FROM {node_image}
 COPY install.sh /run/install.sh
-RUN sh /run/install.sh {packages} && systemctl disable auditd corosync corosync-qdevice pacemaker
+RUN sh /run/install.sh {packages} && systemctl disable auditd corosync corosync-qdevice pacemaker strongswan
 COPY {programs} {home}/
 RUN chmod 755 {home}/init.sh && systemctl mask e2scrub_reap.service logd.service
 """
