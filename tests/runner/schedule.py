@@ -39,18 +39,18 @@ class Schedule:
         self.began, self.reporting = self.clock(), threading.Lock()
 
     def run_all(self, groups: Sequence[Group]) -> None:
-        """Run the groups that fit into the budget, in order. Checks run beside the labs, and drills alone."""
+        """Run the groups that fit into the budget, in order. Checks run beside the labs, and heavy labs alone."""
         checks = [group for group in groups if group.when is When.CHECK]
-        drills = [group for group in groups if group.is_drill]
+        alone = [group for group in groups if group.is_drill or group.is_heavy]
         with ThreadPoolExecutor(len(checks) + 1) as beside, ThreadPoolExecutor(self.labs) as labs:
             started = [
                 (beside if group in checks else labs).submit(self.first_try, group)
                 for group in groups
-                if group not in drills
+                if group not in alone
             ]
         for future in started:
             future.result()  # raises the exceptions of the threads
-        for group in drills:
+        for group in alone:
             self.first_try(group)
         failed = [outcome for group, outcome in self.outcomes.items() if outcome.failure and group not in checks]
         if len(groups) > 1 and len(failed) <= MAX_REPEATED:
