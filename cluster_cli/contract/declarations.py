@@ -124,6 +124,9 @@ class SecretDeclaration:
             accept the old and the new value at the same time. The Ansible lookup `cluster.core.secret` returns
             both values if it is called with `valid=true`.
         leak_hint: Advice for the user on what to do if a secret that cannot be rotated has leaked.
+        has_one_value: Returns whether the service accepts only one value of the secret with this name. It then
+            switches in the step that gives applications the new value.
+        partner: The name of a secret that is rotated together with this one. It can use the same placeholders.
     """
 
     name: str
@@ -133,6 +136,8 @@ class SecretDeclaration:
     stages: tuple[str, ...]
     why_not_rotatable: str = ""
     leak_hint: str = ""
+    has_one_value: Callable[[Topology, str], bool] = lambda *_: False
+    partner: str = ""
 
 
 @dataclass(frozen=True)

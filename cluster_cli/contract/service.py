@@ -33,6 +33,7 @@ from cluster_cli.contract.precheck import Precheck
 from cluster_cli.contract.software import Software
 from cluster_cli.contract.status import Status
 from cluster_cli.contract.stores import DataStore, Unsaved
+from cluster_cli.contract.tunnels import CERTIFICATE, PORTS, Tunnel, identity, needed_by_node
 from cluster_cli.topology.addresses import traffic_addresses
 from cluster_cli.topology.applications import Application
 from cluster_cli.topology.cache import cached_per_topology
@@ -108,6 +109,7 @@ class Service:
             of service.
         frontends: Returns the frontends that load balancers need so that clients can reach the service.
         listeners: Returns the ports on which the service listens. The firewall opens them.
+        tunnels: Returns the connections that need IPsec. It also gets invalid topologies.
         certificates: Returns the TLS certificates that the service needs on a node.
         secrets: The passwords and keys that the service needs.
         client_settings: Returns the settings with which one of the user's applications connects from a node.
@@ -163,6 +165,7 @@ class Service:
     members: Callable[[Topology], Iterable[Members]] = no_items
     frontends: Callable[[Topology], Iterable[ServiceFrontend]] = no_items
     listeners: Callable[[Topology], Iterable[Listener]] = no_items
+    tunnels: Callable[[Topology], Iterable[Tunnel]] = no_items
     certificates: Callable[[Topology, str], Iterable[Certificate]] = no_items
     secrets: tuple[SecretDeclaration, ...] = ()
     client_settings: Callable[[Topology, Application, str], Iterable[ClientSettings]] = no_items
@@ -224,6 +227,10 @@ class Cluster:
         """Return the certificates of a node."""
         return certificates(self.topology, self.services, node)
 
+    def tunnels(self, node: str) -> Sequence[Tunnel]:
+        """Return the connections of a node that IPsec protects."""
+        return tunnels(self.topology, self.services).get(node, ())
+
     def kernel_needs(self, node: str) -> Sequence[KernelNeed]:
         """Return what the services need from a node's kernel."""
         return kernel_needs(self.topology, self.services).get(node, ())
@@ -247,7 +254,22 @@ class Cluster:
 def managed_listeners(topology: Topology, services: Services) -> tuple[Listener, ...]:
     """Return every port that a service of the cluster listens on."""
     declared = (listener for service in services for listener in service.listeners(topology))
-    return (*declared, *dict.fromkeys(metrics_listeners(topology, services)))
+    return (*declared, *dict.fromkeys(metrics_listeners(topology, services)), *ipsec_listeners(topology, services))
+
+
+@cached_per_topology
+def tunnels(topology: Topology, services: Services) -> Mapping[str, list[Tunnel]]:
+    """Return the connections that IPsec protects, by node."""
+    return needed_by_node(topology, (tunnel for service in services for tunnel in service.tunnels(topology)))
+
+
+def ipsec_listeners(topology: Topology, services: Services) -> Iterator[Listener]:
+    """Yield the ports of IPsec. Only the nodes at the other ends may connect to them."""
+    for node, own in tunnels(topology, services).items():
+        peers = dict.fromkeys((it.client if it.server == node else it.server, it.network) for it in own)
+        sources = tuple(source for peer, network in peers for source in node_sources(topology, (peer,), network))
+        for port in PORTS:
+            yield Listener(("network", "trusted"), node, port, "IPsec", "charon-systemd", sources, protocol="udp")
 
 
 def metrics_listeners(topology: Topology, services: Services) -> Iterator[Listener]:
@@ -302,4 +324,5 @@ def kernel_needs(topology: Topology, services: Services) -> Mapping[str, list[Ke
 def certificates(topology: Topology, services: Services, node: str) -> tuple[Certificate, ...]:
     """Return the certificates of a node."""
     declared = (certificate for service in services for certificate in service.certificates(topology, node))
-    return tuple(dict.fromkeys(declared))
+    ipsec = Certificate(CERTIFICATE, (identity(topology, node),), usage="both")
+    return (*dict.fromkeys(declared), *([ipsec] if node in tunnels(topology, services) else []))

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from cluster_cli.base.caller import tell
-from cluster_cli.base.errors import Exit
+from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.operations.up import back_up_own_files, planned_stage_names, up
 from cluster_cli.render.workspace import Workspace
@@ -35,12 +35,23 @@ class Rotated:
 def rotate_secret(workspace: Workspace, request: Rotation) -> Rotated:
     """Start or continue a rotation. Stop at the first step that fails."""
     declaration = rotate.require_rotatable(workspace, request.name)
+    has_one_value = declaration.has_one_value(workspace.topology, request.name)
+    if request.keep_old and has_one_value:
+        raise ClusterError(
+            f"the old value of {request.name} cannot be kept",
+            why="its service accepts one password for each account",
+            hint="leave out --keep-old; or add another account, switch the clients to it, and remove the old one",
+            code=Exit.USAGE,
+        )
     confirm_secrets(workspace)
     secrets = Secrets.open(workspace.paths.secrets, workspace.topology.name)
     step: Step | None = rotate.current_step(secrets, declaration)
     while step:
-        tell(f"{request.name}: {rotate.STEP_DESCRIPTIONS[step]}")
-        code = rotate_step(workspace, declaration, step, debug=request.debug)
+        code = Exit.OK
+        if step == "use" or not has_one_value:
+            text = "switch to the new value" if has_one_value else rotate.STEP_DESCRIPTIONS[step]
+            tell(f"{request.name}: {text}")
+            code = rotate_step(workspace, declaration, step, debug=request.debug)
         # With `keep_old`, leave the step unfinished, so that both values stay valid after `up`.
         if code != Exit.OK or (request.keep_old and step == "use"):
             return Rotated(code, is_complete=False)

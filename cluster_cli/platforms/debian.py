@@ -18,7 +18,7 @@ ETCD_CLIENT, ETCD_SERVER = "etcd-client", "etcd-server"
 CONTROLLER_PACKAGE = "openipmi"  # has ipmi_sim, which the control machine runs for a lab
 SUDO, UPDATES = "sudo", "unattended-upgrades"
 
-JAVA, PROCPS = "default-jre-headless", "procps"
+JAVA, KRB5_USER, PROCPS = "default-jre-headless", "krb5-user", "procps"
 PACKAGES = {
     "alertmanager": ("prometheus-alertmanager",),
     "audit": RSYSLOG,
@@ -56,13 +56,13 @@ PACKAGES = {
     "glusterfs": ("glusterfs-server",),
     "grafana": ("grafana",),
     "hadoop": (JAVA, PROCPS),
-    "hadoop/kerberos": ("krb5-user", OPENSSL, "python3-gssapi"),
+    "hadoop/kerberos": (KRB5_USER, OPENSSL, "python3-gssapi"),
     "group_replication": (*MYSQL, TIME_ZONES),
     "haproxy": (AUTHORITIES, "haproxy", SOCAT),
     "hardening": ("libpam-passwdqc", UPDATES),  # passwdqc rejects weak passwords
     "hardening/apparmor": ("apparmor",),
     "ipsec": ("charon-systemd", KMOD, "libstrongswan-standard-plugins", "strongswan-swanctl"),
-    "kdc": ("krb5-admin-server", "krb5-kdc"),
+    "kdc": ("krb5-admin-server", "krb5-kdc", KRB5_USER),
     "keepalived": (KEEPALIVED,),
     "kubernetes": ("containerd", "containernetworking-plugins", CRYPTOGRAPHY, IPTABLES, KMOD, NFTABLES),
     "kubernetes/control_plane": (ETCD_CLIENT,),
@@ -91,10 +91,10 @@ PACKAGES = {
     "san": (KMOD, "multipath-tools", "open-iscsi"),
     "san_target": (KMOD, "python3-rtslib-fb"),
     "selinux": ("policycoreutils-python-utils",),
-    "share_mounts": ("glusterfs-client",),
+    "share_mounts": ("glusterfs-client", PROCPS),
     "sites": (PYMYSQL,),
     "sites/files": ("rsync", SOCAT),
-    "slurm": ("munge", "slurm-client"),
+    "slurm": ("munge", PROCPS, "slurm-client"),
     "slurm/mpi": ("openmpi-bin",),
     "slurm_compute": ("hpcc", "libopenblas0-serial", "netpipe-openmpi", "slurmd"),
     "slurm_compute/nvidia": ("libcuda1", "linux-headers-amd64", "nvidia-kernel-dkms", "nvidia-smi"),

@@ -57,7 +57,9 @@ STAGES = tuple(
 )
 # The names of the stages that deploy certificates.
 CERTIFICATE_STAGES = tuple(
-    service.name for service in SERVICES if service.name == "certificates" or service.certificates is not no_items
+    service.name
+    for service in SERVICES
+    if service.name in ("certificates", "ipsec") or service.certificates is not no_items
 )
 REMOVE_STAGE = Stage("remove", "Remove what was installed", ())  # only for `cluster down`
 # Like REMOVE_STAGE, but for individual nodes. Both have the same title, so all events appear under REMOVE_STAGE.

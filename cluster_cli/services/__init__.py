@@ -16,6 +16,7 @@ from cluster_cli.services.distance import DISTANCE
 from cluster_cli.services.firewall.service import FIREWALL
 from cluster_cli.services.hadoop.service import HADOOP
 from cluster_cli.services.hardening.service import HARDENING
+from cluster_cli.services.ipsec import IPSEC
 from cluster_cli.services.keepalived import KEEPALIVED
 from cluster_cli.services.kubernetes.service import KUBERNETES
 from cluster_cli.services.load_agent import LOAD_AGENT
@@ -51,6 +52,7 @@ SERVICES: tuple[Service, ...] = (
     ACCESS,
     NTP,
     CERTIFICATES,
+    IPSEC,
     AUDIT,
     SAN,
     CEPH,

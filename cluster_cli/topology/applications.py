@@ -29,7 +29,7 @@ class Application(Model):
     caches: dict[Name, AccountName | None] = Field(
         default={},
         description="Caches that the application uses, each with one of the cache's accounts. Write `null` for a "
-        "memcached without accounts.",
+        "memcached that lists no accounts.",
     )
     shares: tuple[Name, ...] = Field(
         default=(), description="Shares that the application uses. Its nodes must mount them."

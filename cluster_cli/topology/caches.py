@@ -104,9 +104,20 @@ class Cache(Model):
     backup: BackupChoice = None
     accounts: dict[AccountName, CacheAccount] = Field(
         default={},
-        description="Accounts of applications, by name. If there are no accounts, memcached requires no login.",
+        description="Accounts of applications, by name. Default for memcached: the account `app`.",
     )
-    tls: bool = Field(default=False, description="Whether memcached uses TLS. The other engines always use TLS.")
+    login: bool = Field(default=True, description="Whether memcached demands a login. The other engines always do.")
+    tls: bool = Field(default=True, description="Whether memcached uses TLS. The other engines always do.")
+
+    @property
+    def default_account(self) -> str:
+        """Return the account that a memcached has if the topology lists none; otherwise empty."""
+        return "app" if self.engine == "memcached" and self.login and not self.accounts else ""
+
+    @property
+    def account_names(self) -> tuple[str, ...]:
+        """Return the accounts of applications."""
+        return (self.default_account,) if self.default_account else tuple(self.accounts)
 
     @property
     def service_port(self) -> int:

@@ -28,17 +28,21 @@ def own_users(topology: Topology, path: FieldPath) -> tuple[str, ...]:
     return nodes
 
 
+def named_clients(topology: Topology) -> Sources:
+    """Return the networks in `firewall.clients`. A site for everybody does not open the data to everybody."""
+    return tuple(network for network in topology.firewall.clients if network.prefixlen)
+
+
 def data_sources(topology: Topology, path: FieldPath, nodes: tuple[str, ...] = ()) -> Sources:
     """Return who may reach the service at `path`: its users, these nodes, the operators, and the named networks.
 
-    If no application names the service, and `firewall.clients` is not set, any node may be one of its users.
+    If no application names the service, and `firewall.clients` names no network, any node may be one of its users.
     """
-    firewall, users = topology.firewall, using_nodes(topology, path)
-    if users is None:
-        users = () if firewall.clients else tuple(topology.nodes)
+    if (users := using_nodes(topology, path)) is None:
+        users = () if named_clients(topology) else tuple(topology.nodes)
     names = (*users, *own_users(topology, path), *nodes)
     own = (*node_sources(topology, names), *node_sources(topology, names, "service"), *ipv6_sources(topology, names))
-    return tuple(dict.fromkeys((*(firewall.data or firewall.clients), *operator_sources(topology), *own)))
+    return tuple(dict.fromkeys((*(topology.firewall.data or named_clients(topology)), *operator_sources(topology), *own)))
 
 
 def cache_sources(topology: Topology, name: str) -> Sources:

@@ -11,8 +11,10 @@ from cluster_cli.topology.fields import (
     DurationRange,
     Name,
     NodeName,
+    SecretName,
     Size,
     TextFormat,
+    UserName,
     duration_text,
 )
 from cluster_cli.topology.path_types import SoftwareFile
@@ -46,6 +48,11 @@ PropertyName = Annotated[
     TextFormat(r"[a-z][A-Za-z0-9_-]*(\.[A-Za-z0-9_-]+)+", "a property of Hadoop", "such as dfs.blocksize", 200),
     Field(json_schema_extra={"examples": ["dfs.blocksize"]}),
 ]
+Realm = Annotated[
+    str,
+    TextFormat(r"[A-Z0-9][A-Z0-9.-]*", "a realm", "in capitals, such as EXAMPLE.COM", 200),
+    Field(json_schema_extra={"examples": ["EXAMPLE.COM"]}),
+]
 PropertyText = Annotated[str, TextFormat(r"[^\x00-\x1f\x7f]+", "a value", "one line of text", 4000)]
 
 
@@ -60,8 +67,30 @@ class Yarn(Model):
     )
 
 
+class HadoopKerberos(Model):
+    """Kerberos, with which servers and users prove who they are. With it, all traffic of Hadoop is encrypted."""
+
+    enabled: bool = Field(
+        default=True,
+        description="Whether Hadoop uses Kerberos. Without it, each account of its nodes can act as any user.",
+    )
+    users: tuple[UserName, ...] = Field(
+        default=(), description="Users of the cluster's realm. Each gets a password, in the secret `kerberos_user.NAME`."
+    )
+    nodes: NodeList | None = Field(
+        default=None, description="Two or more nodes that serve the cluster's realm. Default: `journalnodes`."
+    )
+    realm: Realm | None = Field(
+        default=None,
+        description="Your own realm, which `/etc/krb5.conf` of the nodes must know. Default: `cluster` sets one up.",
+    )
+    keytab: SecretName | None = Field(
+        default=None, description="Name of the secret with the keytab of your own realm, in base64."
+    )
+
+
 class Hadoop(Model):
-    """HDFS with automatic failover, and YARN. There is no Kerberos, so each of these nodes can act as any user."""
+    """HDFS with automatic failover, and YARN."""
 
     namenodes: NodeList = Field(description="The two nodes that hold the metadata. One of them is active.")
     journalnodes: NodeList = Field(
@@ -78,6 +107,7 @@ class Hadoop(Model):
         description="The ZooKeeper service in `coordination` that elects the active servers. It needs the account "
         "`hadoop` with the prefix `/hadoop/`."
     )
+    kerberos: HadoopKerberos = Field(default_factory=HadoopKerberos, description="Kerberos.")
     replication: Annotated[int, Field(ge=1, le=16, strict=True)] = Field(
         default=3, description="Number of copies of each block of a new file."
     )
@@ -117,6 +147,11 @@ class Hadoop(Model):
             "resourcemanager": self.yarn.resourcemanagers if self.yarn else (),
             "nodemanager": self.yarn.nodemanagers if self.yarn else (),
         }
+
+    @property
+    def kdc_nodes(self) -> tuple[str, ...]:
+        """The nodes that serve the cluster's realm; none without one."""
+        return () if self.kerberos.realm or not self.kerberos.enabled else self.kerberos.nodes or self.journalnodes
 
     @property
     def local_source(self) -> str:

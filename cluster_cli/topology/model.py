@@ -76,6 +76,11 @@ class Network(Model):
         description="IPv6 subnet for the addresses at which clients reach the load balancers. Nodes reach each "
         "other over IPv4. Labs do not support this field.",
     )
+    trusted: bool = Field(
+        default=False,
+        description="Whether nobody but you can read or send packets in this network. DRBD, iSCSI and the members "
+        "of OpenSearch then use no IPsec in it, and the management of GlusterFS uses no TLS.",
+    )
     gateway: Address | None = Field(
         default=None,
         description="Default router of the virtual machines that `cluster` creates. Default: the first address "

@@ -29,6 +29,11 @@ class SeparateNetwork(Model):
         description="Nodes on the network. Default in a lab: all nodes. Default otherwise: the nodes that have "
         "an address in this network.",
     )
+    trusted: bool = Field(
+        default=False,
+        description="Whether nobody but you can read or send packets in this network. DRBD and iSCSI then use no "
+        "IPsec in it.",
+    )
 
 
 class Networks(Model):

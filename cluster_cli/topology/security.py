@@ -65,7 +65,7 @@ class Firewall(Model):
         default=(),
         description="Networks that can reach databases, the frontends of caches, S3, Zabbix, and the APIs of "
         "Kubernetes and Slurm, in addition to `operators` and the nodes that use them. Default: the networks in "
-        "`clients`, and none if that is not set.",
+        "`clients`, other than `0.0.0.0/0` and `::/0`.",
     )
     open: tuple[Opening, ...] = Field(default=(), description="Ports to open for your own software.")
     existing: Literal["open", "replace", "ignore"] | None = Field(

@@ -57,7 +57,7 @@ class ServerTls(Model):
 
 
 class ClusterTls(ServerTls):
-    """TLS to servers whose certificates come from the cluster's CA. Only services declare it."""
+    """TLS to servers whose certificates come from the cluster's CA. Without `name`, they have their node's."""
 
 
 class Check(Model):

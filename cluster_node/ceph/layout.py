@@ -1,8 +1,10 @@
 """Give the cluster the options, rules, pools and keys of the topology. One node does this for all."""
 
 import json
+from collections.abc import Collection
 
 from cluster_node.base.files import read_json
+from cluster_node.ceph.namespaces import isolated_shares, namespace
 from cluster_node.ceph.tools import FILE_SYSTEM, IMAGE_POOL, SECRETS, Changes, Row, ask, call, daemon_name
 
 OWN_OPTIONS = "cluster/options"  # the key under which the monitors keep the options that this program has set
@@ -106,12 +108,16 @@ def set_pools(cluster: Row, osd_map: Row, rule: Row, changes: Changes) -> None:
                 changes.make(f"set {key} of {name} to {text}", "ceph", "osd", "pool", "set", name, key, str(text))
 
 
-def capabilities(client: Row) -> dict[str, str]:
-    """Return what a node may do that mounts these `shares`, and perhaps maps `images`. Backups take snapshots."""
+def capabilities(client: Row, isolated: Collection[str]) -> dict[str, str]:
+    """Return what a node may do that mounts these `shares`, and perhaps maps `images`. Backups take snapshots.
+
+    A path limits only the metadata. The contents of a share that is not `isolated` are partly in no namespace.
+    """
+    spaces = [*map(namespace, client["shares"]), *(["''"] if {*client["shares"]} - {*isolated} else [])]
     paths = ", ".join(f"allow rws fsname={FILE_SYSTEM} path=/volumes/{name}" for name in client["shares"])
     files = {
         "mon": f"allow r fsname={FILE_SYSTEM}",
-        "osd": f"allow rw tag cephfs data={FILE_SYSTEM}",
+        "osd": ", ".join(f"allow rw namespace={it} tag cephfs data={FILE_SYSTEM}" for it in spaces),
         "mds": paths,
     }
     images = {"mon": "profile rbd", "osd": f"profile rbd pool={IMAGE_POOL}"}
@@ -122,9 +128,9 @@ def capabilities(client: Row) -> dict[str, str]:
 def set_keys(cluster: Row, changes: Changes) -> None:
     """Give each client its key, and delete the keys of nodes that have left."""
     known = {row["entity"]: row for row in ask("auth", "ls")["auth_dump"]}
-    keys = read_json(SECRETS)["clients"]
+    keys, isolated = read_json(SECRETS)["clients"], isolated_shares()
     for node, client in cluster["clients"].items():
-        name, key, caps = daemon_name("client", node), keys.get(node), capabilities(client)
+        name, key, caps = daemon_name("client", node), keys.get(node), capabilities(client, isolated)
         if known.get(name) != {"entity": name, "key": key, "caps": caps}:
             text = f"[{name}]\nkey = {key}\n" + "".join(f'caps {kind} = "{it}"\n' for kind, it in caps.items())
             changes.make(f"authorise {name}", "ceph", "auth", "import", "-i", "-", stdin=text)

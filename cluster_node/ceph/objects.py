@@ -68,7 +68,7 @@ class OtherBuckets:
 def open_store(account: str, *choice: str) -> ObjectStore:
     """Return a bucket, or the account's other buckets."""
     settings = read_json(SETTINGS)
-    client = Client(settings["gateway"], GATEWAY_PORT, *read_json(SECRETS)["s3"][account])
+    client = Client(settings["gateway"], GATEWAY_PORT, *read_json(SECRETS)["s3"][account][:2])
     if choice and not choice[0].startswith(EXCEPT):
         return Bucket(client, account, choice[0])
     listed = settings["cluster"]["accounts"][account]

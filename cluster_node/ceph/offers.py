@@ -6,6 +6,8 @@ from functools import partial
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.waiting import wait_for
+from cluster_node.ceph.layout import set_keys
+from cluster_node.ceph.namespaces import isolate
 from cluster_node.ceph.s3 import Client
 from cluster_node.ceph.tools import (
     FILE_SYSTEM,
@@ -34,6 +36,10 @@ def offer(settings: Row, changes: Changes) -> None:
         known = [] if changes.dry and objection(*listing) else [row["name"] for row in ask(*listing)]
         for name in (name for name in cluster["shares"] if name not in known):
             changes.make(f"create the share {name}", "ceph", "fs", "subvolumegroup", "create", FILE_SYSTEM, name)
+        before = len(changes.actions)
+        isolate([name for name in cluster["shares"] if name in known or not changes.dry], changes)
+        if changes.actions[before:] and not changes.dry:
+            set_keys(cluster, changes)
     if cluster["images"]:
         set_images(cluster["images"], changes)
 
@@ -65,8 +71,8 @@ def set_accounts(settings: Row, changes: Changes) -> None:
     users = {name: json.loads(call("radosgw-admin", "user", "info", f"--uid={name}")) for name in names}
     existing = json.loads(call("radosgw-admin", "bucket", "list")) if exists else []
     for name, buckets in accounts.items():
-        access_key, secret_key = keys.get(name, ("", ""))
-        set_account(name, users.get(name), access_key, secret_key, changes)
+        access_key, secret_key, *other = keys.get(name, ("", ""))  # during a rotation, a second pair follows
+        set_account(name, users.get(name), dict([(access_key, secret_key), *([other] if other else [])]), changes)
         owned = json.loads(call("radosgw-admin", "bucket", "list", f"--uid={name}")) if name in users else []
         for bucket in (bucket for bucket in buckets if bucket not in owned):
             if bucket in existing:
@@ -99,8 +105,8 @@ def move_bucket(bucket: str, name: str, users: dict[str, Row], changes: Changes)
         call("radosgw-admin", "bucket", "link", *options)
 
 
-def set_account(name: str, user: Row | None, access_key: str, secret_key: str, changes: Changes) -> None:
-    """Make an account exist with exactly this key. `user` is what Ceph has of it."""
+def set_account(name: str, user: Row | None, keys: dict[str, str], changes: Changes) -> None:
+    """Make an account exist with exactly these secret keys, by access key. `user` is what Ceph has of it."""
     uid = f"--uid={name}"
     if user and user["display_name"] != DISPLAY_NAME:
         raise RefusedError(
@@ -109,12 +115,13 @@ def set_account(name: str, user: Row | None, access_key: str, secret_key: str, c
     if user and user["suspended"]:
         changes.make(f"enable the account {name}", "radosgw-admin", "user", "enable", uid)
     known = {row["access_key"]: row["secret_key"] for row in user["keys"]} if user else {}
-    if known.get(access_key) != secret_key:
-        # Ceph's commands take further options from the environment, which other users cannot read.
-        script = 'read -r CEPH_ARGS; export CEPH_ARGS; exec radosgw-admin "$@"'
-        verb = ("key", "create") if user else ("user", "create", f"--display-name={DISPLAY_NAME}")
-        text = f"set the key of the account {name}" if user else f"create the account {name}"
-        options = (uid, "--key-type=s3", f"--access-key={access_key}")
-        changes.make(text, "sh", "-c", script, "sh", *verb, *options, stdin=f"--secret-key={secret_key}\n")
-    for old in known.keys() - {access_key}:
+    for index, (access_key, secret_key) in enumerate(keys.items()):
+        if known.get(access_key) != secret_key:
+            # Ceph's commands take further options from the environment, which other users cannot read.
+            script, exists = 'read -r CEPH_ARGS; export CEPH_ARGS; exec radosgw-admin "$@"', user or index
+            verb = ("key", "create") if exists else ("user", "create", f"--display-name={DISPLAY_NAME}")
+            text = f"set the key of the account {name}" if exists else f"create the account {name}"
+            options = (uid, "--key-type=s3", f"--access-key={access_key}")
+            changes.make(text, "sh", "-c", script, "sh", *verb, *options, stdin=f"--secret-key={secret_key}\n")
+    for old in known.keys() - keys.keys():
         changes.make(f"delete a former key of {name}", "radosgw-admin", "key", "rm", uid, f"--access-key={old}")

@@ -23,7 +23,8 @@ from cluster_node.base.files import read_json, write_atomically
 from cluster_node.base.steps import run_step
 from cluster_node.base.waiting import wait_for
 from cluster_node.hadoop.block_files import STAGED, blocks_in, place, stage
-from cluster_node.hadoop.pages import SETTINGS, Settings, active_address, ha_state, read_bean
+from cluster_node.hadoop.connections import SETTINGS
+from cluster_node.hadoop.pages import Settings, active_address, ha_state, read_bean
 from cluster_node.hadoop.state import datanode_works
 
 CONFIG = Path("/etc/cluster/hadoop/hdfs-site.xml")

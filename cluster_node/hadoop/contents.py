@@ -11,7 +11,8 @@ from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.object_store import Entry
 from cluster_node.hadoop import attributes, fsck, state, views
-from cluster_node.hadoop.pages import HDFS, SETTINGS, Page, read_bean
+from cluster_node.hadoop.connections import SETTINGS
+from cluster_node.hadoop.pages import HDFS, Page, read_bean
 from cluster_node.hadoop.webhdfs import Client, HdfsError
 
 

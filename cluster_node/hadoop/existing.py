@@ -2,14 +2,15 @@
 
 import json
 import os
+import subprocess
 import sys
-from contextlib import closing
-from http.client import HTTPConnection, HTTPException
+from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 CLIENT_FILE, SETTINGS = Path("/etc/hadoop/conf/core-site.xml"), Path("/etc/cluster/hadoop/settings.json")
 OWN_MARK = ".cluster"  # the role creates this directory beside the blocks
-STALE_SECONDS = 30
+PROGRAM = "/usr/local/lib/cluster/hadoop"
 
 
 def foreign_paths(folders: list[str]) -> list[str]:
@@ -22,26 +23,31 @@ def foreign_paths(folders: list[str]) -> list[str]:
 
 def serving_datanodes() -> list[str]:
     """Return the DataNodes that this node's NameNode hears from, and that are not decommissioned."""
-    try:
-        address = json.loads(SETTINGS.read_text(encoding="utf-8"))["address"]
-        with closing(HTTPConnection(address, 9870, timeout=20)) as connection:
-            connection.request("GET", "/jmx?qry=Hadoop:service=NameNode,name=NameNode*")
-            beans = {
-                key: value for bean in json.load(connection.getresponse())["beans"] for key, value in bean.items()
-            }
-    except (OSError, HTTPException, ValueError):
-        return []
-    rows = json.loads(beans["LiveNodes"]) if beans.get("State") == "active" else {}
-    return [
-        name.rpartition(":")[0]
-        for name, row in rows.items()
-        if row["adminState"] != "Decommissioned" and row["lastContact"] < STALE_SECONDS
-    ]
+    with suppress(subprocess.TimeoutExpired):
+        done = subprocess.run([sys.executable, "-IB", PROGRAM, "status"], capture_output=True, timeout=60, check=False)
+        states = json.loads(done.stdout or "{}").get("datanodes", {})
+        return [node for node, state in states.items() if state not in (None, "decommissioned")]
+    return []
+
+
+def clients(settings: dict[str, Any]) -> list[str]:
+    """Return the addresses that are connected to this node's NameNode, and that run no server."""
+    command = ["ss", "-Htn", "state", "established", "sport = :8020"]
+    rows = subprocess.run(command, capture_output=True, text=True, check=False).stdout.splitlines()
+    servers = {address for nodes in settings["nodes"].values() for address in nodes.values()}
+    return sorted({row.split()[3].rpartition(":")[0] for row in rows} - servers)
 
 
 def main() -> None:
-    """Print the report as JSON."""
+    """Print the report as JSON. `realm` is that of the servers that ran here, and null if none did."""
     running = "/run/systemd/units/invocation:cluster-hadoop-{}.service"
     servers = [server for server in ("namenode", "journalnode") if os.path.lexists(running.format(server))]
-    datanodes = serving_datanodes() if "namenode" in servers else []
-    print(json.dumps({"foreign": foreign_paths(sys.argv[1:]), "servers": servers, "datanodes": datanodes}))
+    settings = json.loads(SETTINGS.read_text(encoding="utf-8")) if SETTINGS.exists() else {}
+    report = {
+        "foreign": foreign_paths(sys.argv[1:]),
+        "servers": servers,
+        "datanodes": serving_datanodes() if "namenode" in servers else [],
+        "realm": settings.get("kerberos", {}).get("realm", "") if settings.get("servers") else None,
+        "clients": clients(settings) if "namenode" in servers else [],
+    }
+    print(json.dumps(report))

@@ -3,9 +3,11 @@
 import re
 from collections.abc import Iterable
 from contextlib import closing
-from http.client import HTTPConnection, HTTPException
+from http.client import HTTPException
+from urllib.parse import urlencode
 
 from cluster_node.base.errors import RefusedError
+from cluster_node.hadoop.connections import as_user, connect, login
 from cluster_node.hadoop.pages import PAGE_PORTS, read_bean
 
 FILE = re.compile(r"(/.*) \d+ bytes, .* block\(s\)(, OPENFORWRITE)?: ", re.DOTALL)
@@ -19,8 +21,9 @@ def odd_files(namenode: str) -> tuple[set[str], set[str]]:
     if is_well and not read_bean(namenode, "namenode", "NameNodeInfo").get("Safemode"):
         return set(), set()
     try:
-        with closing(HTTPConnection(namenode, PAGE_PORTS["namenode"], SECONDS)) as connection:
-            connection.request("GET", "/fsck?ugi=hdfs&user.name=hdfs&path=%2F&files=1&openforwrite=1")
+        with closing(connect(namenode, PAGE_PORTS["namenode"], SECONDS)) as connection:
+            query = urlencode({"path": "/", "files": 1, "openforwrite": 1, **as_user("hdfs")})
+            connection.request("GET", f"/fsck?{query}", headers=login(namenode))
             return parse(line.decode(errors="replace") for line in connection.getresponse())
     except (OSError, HTTPException) as error:
         raise RefusedError(f"HDFS did not list its open and damaged files: {error}") from None

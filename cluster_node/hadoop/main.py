@@ -22,9 +22,9 @@ from cluster_node.base.files import read_json, write_atomically
 from cluster_node.base.steps import run_step
 from cluster_node.base.waiting import wait_for
 from cluster_node.hadoop import state
+from cluster_node.hadoop.connections import SETTINGS
 from cluster_node.hadoop.pages import (
     HDFS,
-    SETTINGS,
     Page,
     Settings,
     active_address,

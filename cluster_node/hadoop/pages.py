@@ -1,15 +1,19 @@
 """Read the pages on which Hadoop's servers report their state as JSON."""
 
 import json
+import socket
 from collections.abc import Mapping
 from contextlib import closing
 from http import HTTPStatus
-from http.client import HTTPConnection, HTTPException
+from http.client import HTTPException
 from typing import Any
+from urllib.parse import urlencode
+
+from cluster_node.hadoop.connections import as_user, connect, login
 
 Settings = Mapping[str, Any]
 Page = dict[str, Any]
-SETTINGS, HDFS = "/etc/cluster/hadoop/settings.json", "/usr/local/bin/hdfs"
+HDFS = "/usr/local/bin/hdfs"
 PAGE_PORTS = {
     "namenode": 9870,
     "journalnode": 8480,
@@ -24,10 +28,9 @@ CONNECT_SECONDS, REPLY_SECONDS = 1.0, 8.0
 def read_page(address: str, server: str, path: str, method: str = "GET") -> Page:
     """Return a server's answer; empty if it gives none, or an error."""
     try:
-        with closing(HTTPConnection(address, PAGE_PORTS[server], CONNECT_SECONDS)) as connection:
-            connection.connect()
-            connection.sock.settimeout(REPLY_SECONDS)
-            connection.request(method, path, headers={"Accept": "application/json"})
+        with closing(connect(address, PAGE_PORTS[server], REPLY_SECONDS)) as connection:
+            socket.create_connection((address, PAGE_PORTS[server]), CONNECT_SECONDS).close()  # a dead node fails fast
+            connection.request(method, path, headers={"Accept": "application/json", **login(address)})
             reply = connection.getresponse()
             return dict(json.load(reply)) if reply.status == HTTPStatus.OK else {}
     except (OSError, HTTPException, ValueError):
@@ -56,4 +59,4 @@ def active_address(settings: Settings, server: str) -> str:
 
 def web_hdfs(address: str, path: str, query: str, method: str = "GET") -> Page:
     """Return the active NameNode's answer to a request of the superuser; empty if it fails."""
-    return read_page(address, "namenode", f"/webhdfs/v1{path}?user.name=hdfs&{query}", method)
+    return read_page(address, "namenode", f"/webhdfs/v1{path}?{query}&{urlencode(as_user('hdfs'))}", method)

@@ -2,10 +2,13 @@
 
 look HOME VERSION FOLDER...    report what must be installed, and which data this node has
 install HOME VERSION ARCHIVE   unpack the archive into HOME, and delete it
+stop REALM look|apply          stop the servers if they have another realm
+trust AUTHORITY look|apply     give Java the certificates of the CA
 format                         create an empty file system; Hadoop refuses if there is one
 copy                           copy the metadata from the other NameNode
 """
 
+import re
 import shutil
 import time
 from pathlib import Path
@@ -13,13 +16,47 @@ from typing import Any
 
 from cluster_node.base.commands import run, systemctl
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.files import read_json
+from cluster_node.base.files import read_json, write_atomically
 from cluster_node.base.steps import run_step
-from cluster_node.hadoop.pages import SETTINGS, ha_state
+from cluster_node.hadoop.connections import SETTINGS, kerberos
+from cluster_node.hadoop.pages import ha_state
 from cluster_node.hadoop.storage import JOURNAL, NAME_FOLDER
 
-AS_HDFS = ("runuser", "-u", "hdfs", "--", "env", "-C", "/", "HADOOP_CONF_DIR=/etc/cluster/hadoop")
-NAMENODE = (*AS_HDFS, "/usr/local/lib/cluster/hadoop-java", "org.apache.hadoop.hdfs.server.namenode.NameNode")
+FOLDER = Path(SETTINGS).parent
+AS_HDFS = ("runuser", "-u", "hdfs", "--", "env", "-C", "/", f"HADOOP_CONF_DIR={FOLDER}")
+NAMENODE = ("/usr/local/lib/cluster/hadoop-java", "org.apache.hadoop.hdfs.server.namenode.NameNode")
+SERVERS = ("nodemanager", "resourcemanager", "zkfc", "namenode", "datanode", "journalnode")
+
+
+def namenode(*arguments: str) -> None:
+    """Run a command of the NameNode, with its account and key."""
+    run(*AS_HDFS, *([f"KRB5KEYTAB={FOLDER}/hdfs.keytab"] if kerberos() else []), *NAMENODE, *arguments)
+
+
+def stop_for(realm: str, mode: str) -> dict[str, Any]:
+    """Stop the servers if they have another realm, or none. They could not work with those that have restarted."""
+    units = [f"cluster-hadoop-{server}" for server in SERVERS] if kerberos().get("realm", "") != realm else []
+    if (running := [it for it in units if systemctl("is-active", it).stdout.strip() != "inactive"]) and mode == "apply":
+        for unit in running:
+            run("systemctl", "stop", unit)
+        shutil.rmtree("/var/lib/cluster-hadoop/nodemanager/local/usercache", ignore_errors=True)  # it gets new owners
+    return {"actions": [f"stop {unit}" for unit in running], "diff": ""}
+
+
+def trust(authority: str, mode: str) -> dict[str, Any]:
+    """Give Java the certificates of the CA. The file of Java differs each time, so a copy of its source is kept."""
+    store, source, text = FOLDER / "truststore.p12", FOLDER / "truststore.pem", Path(authority)
+    if store.exists() and source.exists() and source.read_bytes() == text.read_bytes():
+        return {"actions": [], "diff": ""}
+    if mode == "apply":
+        (new := store.with_suffix(".new")).unlink(missing_ok=True)
+        for number, pem in enumerate(re.findall("-+BEGIN.*?-+END CERTIFICATE-+", text.read_text(), re.DOTALL)):
+            options = ("-noprompt", "-storetype", "pkcs12", "-storepass", "public", "-alias", f"ca{number}")
+            run("keytool", "-importcert", *options, "-keystore", str(new), stdin=pem)
+        new.chmod(0o644)
+        new.replace(store)
+        write_atomically(source, text.read_text())
+    return {"actions": [f"write {store}"], "diff": ""}
 
 
 def look(home: str, version: str, *block_folders: str) -> dict[str, Any]:
@@ -67,7 +104,7 @@ def unpack(archive: str, version: str, folder: Path) -> None:
 
 def format_new() -> None:
     """Create the metadata of an empty file system."""
-    run(*NAMENODE, "-format", "-nonInteractive")
+    namenode("-format", "-nonInteractive")
 
 
 def copy() -> None:
@@ -81,9 +118,10 @@ def copy() -> None:
         )
     if (rest := NAME_FOLDER / "current").exists() and not (rest / "VERSION").exists():  # of an interrupted copy
         rest.rename(NAME_FOLDER.with_name(f"name.incomplete-{int(time.time())}"))
-    run(*NAMENODE, "-bootstrapStandby", "-nonInteractive")
+    namenode("-bootstrapStandby", "-nonInteractive")
 
 
 def main() -> None:
     """Execute the step that the command line names."""
-    run_step(__doc__, {"look": look, "install": install, "format": format_new, "copy": copy})
+    steps = {"install": install, "stop": stop_for, "trust": trust, "format": format_new, "copy": copy}
+    run_step(__doc__, {"look": look, **steps})

@@ -12,14 +12,15 @@ import shutil
 from collections.abc import Iterable
 from contextlib import closing
 from http import HTTPStatus
-from http.client import HTTPConnection, HTTPException
+from http.client import HTTPException
 from pathlib import Path
 
 from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.steps import run_step
-from cluster_node.hadoop.pages import PAGE_PORTS, SETTINGS, active_address, read_bean, web_hdfs
+from cluster_node.hadoop.connections import SETTINGS, connect, login
+from cluster_node.hadoop.pages import PAGE_PORTS, active_address, read_bean, web_hdfs
 from cluster_node.hadoop.storage import JOURNAL, NAME_FOLDER
 
 JAVA, ABOUT = "/usr/local/lib/cluster/hadoop-java", "about.json"
@@ -69,8 +70,8 @@ def fetch_image(namenode: str, transaction: int, folder: Path) -> None:
     """Download an image, as `hdfs dfsadmin -fetchImage` does, and write the checksum that a NameNode expects."""
     path, digest = folder / f"fsimage_{transaction:019}", hashlib.md5(usedforsecurity=False)
     try:
-        with closing(HTTPConnection(namenode, PAGE_PORTS["namenode"], 120)) as connection, path.open("wb") as file:
-            connection.request("GET", f"/imagetransfer?getimage=1&txid={transaction}")
+        with closing(connect(namenode, PAGE_PORTS["namenode"], 120)) as connection, path.open("wb") as file:
+            connection.request("GET", f"/imagetransfer?getimage=1&txid={transaction}", headers=login(namenode))
             reply = connection.getresponse()
             while chunk := reply.read(1 << 20):
                 file.write(chunk)

@@ -10,9 +10,11 @@ from typing import IO, Any
 from urllib.parse import quote, urlencode, urlsplit
 
 from cluster_node.base.errors import RefusedError
+from cluster_node.hadoop.connections import as_user, connect, kerberos, login
 from cluster_node.hadoop.pages import PAGE_PORTS, Page, Settings, active_address
 
 REPLY_SECONDS, FAILOVER_SECONDS, CHUNK_SIZE = 300, 120, 1 << 20
+TOKEN_SECONDS = 3600
 PASSING = ("StandbyException", "RetriableException")
 
 
@@ -34,23 +36,31 @@ class Client:
 
     def __init__(self, settings: Settings) -> None:
         self.settings, self.local = settings, threading.local()
+        self.token: tuple[float, str] = (0.0, "")  # with the time until which it is used
+
+    def delegation(self) -> dict[str, str]:
+        """Return the parameter with a token for DataNodes. Without it, the NameNode would store one per file."""
+        if kerberos() and time.monotonic() > self.token[0]:
+            self.token = time.monotonic() + TOKEN_SECONDS, self.call("GET", "GETDELEGATIONTOKEN", "")["Token"]["urlString"]
+        return {"delegation": self.token[1]} if kerberos() else {}
 
     def connection(self) -> HTTPConnection:
         """Return this thread's connection to the active NameNode. Raises OSError if there is none."""
         if not getattr(self.local, "connection", None):
             if not (address := active_address(self.settings, "namenode")):
                 raise ConnectionError("no NameNode is active")
-            self.local.connection = HTTPConnection(address, PAGE_PORTS["namenode"], REPLY_SECONDS)
+            self.local.connection = connect(address, PAGE_PORTS["namenode"], REPLY_SECONDS)
         connection: HTTPConnection = self.local.connection
         return connection
 
     def call(self, method: str, operation: str, path: str, **options: object) -> Page:
         """Return the NameNode's answer. Waits for a failover. Raises RefusedError."""
-        query = urlencode({"op": operation, "user.name": "hdfs", **options}, quote_via=quote)
+        query = urlencode({"op": operation, **as_user("hdfs"), **options}, quote_via=quote)
         deadline, pause = time.monotonic() + FAILOVER_SECONDS, 0.0
         while True:
             try:
-                self.connection().request(method, f"/webhdfs/v1{quote(path or '/')}?{query}")
+                headers = {} if "delegation" in options else login(self.connection().host)
+                self.connection().request(method, f"/webhdfs/v1{quote(path or '/')}?{query}", headers=headers)
                 reply = self.connection().getresponse()
                 if reply.status >= HTTPStatus.BAD_REQUEST:
                     raise HdfsError(f"{operation} of {path or '/'}", reply)
@@ -100,9 +110,11 @@ class Client:
         down: list[str] = []
         while True:
             avoided = {"excludedatanodes": ",".join(down)} if down else {}
-            url = urlsplit(self.call(method, operation, path, noredirect="true", **avoided, **options)["Location"])
-            address = self.settings["nodes"]["datanode"].get(url.hostname, url.hostname)
-            connection = HTTPConnection(address, url.port, 10)
+            parameters = {"noredirect": "true", **avoided, **self.delegation(), **options}
+            url = urlsplit(self.call(method, operation, path, **parameters)["Location"])
+            addresses = {name: address for address, name in kerberos().get("hosts", {}).items()}
+            address = (addresses | self.settings["nodes"]["datanode"]).get(url.hostname, url.hostname)
+            connection = connect(address, url.port, 10)
             try:
                 connection.connect()
             except OSError as error:

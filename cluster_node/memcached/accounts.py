@@ -4,10 +4,11 @@ import socket
 import subprocess
 from pathlib import Path
 
+from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
 from cluster_node.memcached.settings import Settings
 
-DATABASE = Path("/run/cluster-memcached/sasldb2")
+DATABASE, NAMES = Path("/run/cluster-memcached/sasldb2"), "accounts"
 
 
 def write_accounts(settings: Settings, database: Path = DATABASE) -> None:
@@ -25,3 +26,22 @@ def write_accounts(settings: Settings, database: Path = DATABASE) -> None:
         if result.returncode:
             raise RefusedError(f"cannot create account {account}: {result.stderr.strip()}")
     temp_path.replace(database)
+    names = database.with_name(NAMES)  # all accounts that may have a connection
+    names.write_text(" ".join({*settings.accounts, *(names.read_text().split() if names.exists() else ())}))
+
+
+def close_connections(settings: Settings, database: Path = DATABASE) -> None:
+    """Close all connections if an account was removed. The server does not tell whose they are."""
+    names = database.with_name(NAMES)
+    if not names.exists() or {*names.read_text().split()} <= settings.accounts.keys():
+        return
+    selection = ("--no-header", "--tcp", "--numeric", "state", "established", f"sport = :{settings.port}")
+
+    def clients() -> set[str]:
+        return {line.split()[3] for line in run("ss", *selection).splitlines()}
+
+    before = clients()
+    run("ss", "--kill", *selection)
+    if before & clients():  # the kernel cannot close sockets of other processes
+        run("systemctl", "--no-block", "restart", "memcached")
+    names.write_text(" ".join(settings.accounts))

@@ -1,36 +1,41 @@
 """Manage Memcached on this node. Usage: memcached STEP
 
-  write_accounts   create the accounts; run this before the server starts
-  reload           apply changed accounts or a renewed certificate
-  check            fail if the server does not answer
+  write_accounts      create the accounts; run this before the server starts
+  reload              apply changed accounts or a renewed certificate
+  close_connections   if that has removed an account, make all clients log in again; run this as root
+  check               fail if the server does not answer
 
 On failure, the program prints the reason and exits with code 1.
 """
 
+import socket
 import sys
 from collections.abc import Callable, Mapping
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.memcached.accounts import write_accounts
-from cluster_node.memcached.client import connection, session
+from cluster_node.memcached.accounts import close_connections, write_accounts
+from cluster_node.memcached.client import TIMEOUT, connection, session
 from cluster_node.memcached.settings import Settings, read_settings
 
 
 def reload(settings: Settings) -> None:
-    """Apply changes without a restart, because a restart would empty the cache.
+    """Apply changes without a restart, because a restart would empty the cache."""
+    write_accounts(settings)
+    if settings.admin_port:
+        with socket.create_connection(("127.0.0.1", settings.admin_port), TIMEOUT) as sock:
+            load_certificate(sock)
+    elif settings.authority and not settings.accounts:
+        # The server's certificate may have expired before it was renewed. The command contains nothing secret.
+        with connection(settings, verify=False) as sock:
+            load_certificate(sock)
 
-    Reloading a certificate needs the text protocol, which is disabled on a server with accounts. Such a server
-    therefore reloads only its accounts.
-    """
-    if settings.accounts:
-        write_accounts(settings)
-    elif settings.authority:
-        # Do not verify the server's certificate, because it might have expired before it was renewed. This is
-        # safe, because the command contains nothing secret.
-        with connection(settings, verify=False) as sock, sock.makefile("rb") as reader:
-            sock.sendall(b"refresh_certs\r\n")
-            if (reply := reader.readline().decode().strip()) != "OK":
-                raise RefusedError(f"Memcached did not load its certificate: {reply}")
+
+def load_certificate(sock: socket.socket) -> None:
+    """Make the server read its certificate again. Only the text protocol has this command."""
+    with sock.makefile("rb") as reader:
+        sock.sendall(b"refresh_certs\r\n")
+        if (reply := reader.readline().decode().strip()) != "OK":
+            raise RefusedError(f"Memcached did not load its certificate: {reply}")
 
 
 def check(settings: Settings) -> None:
@@ -42,6 +47,7 @@ def check(settings: Settings) -> None:
 STEPS: Mapping[str, Callable[[Settings], None]] = {
     "write_accounts": write_accounts,
     "reload": reload,
+    "close_connections": close_connections,
     "check": check,
 }
 

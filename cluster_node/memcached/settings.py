@@ -15,6 +15,7 @@ class Settings:
     Attributes:
         authority: The file with the root CA certificate, or "" if the server does not use TLS.
         accounts: The password of each account, by name. Empty if clients do not log in.
+        admin_port: The port on 127.0.0.1 that speaks the text protocol without TLS; 0 if there is none.
     """
 
     cache: str
@@ -22,6 +23,7 @@ class Settings:
     port: int
     authority: str
     accounts: Mapping[str, str]
+    admin_port: int = 0
 
 
 def read_settings(path: str = SETTINGS_FILE) -> Settings:

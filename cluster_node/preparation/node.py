@@ -7,6 +7,7 @@
 REQUEST is a JSON object. See inspect_node() for its keys.
 """
 
+import glob
 import grp
 import json
 import os
@@ -84,6 +85,10 @@ def inspect_node(request: Mapping[str, Any]) -> dict[str, Any]:
         "authorized_keys": merged_keys(read_text(f"{admin['home']}/.ssh/authorized_keys"), request["admin_keys"]),
         "locale_path": os.path.realpath(request["locale_file"]),
         "leftovers": unneeded_units(request["units"], request["removable_units"]),
+        "application_files": [
+            {"path": path, "state": "absent", "secret": True}
+            for path in ([] if request.get("has_applications") else glob.glob("/etc/cluster/applications/*/*"))
+        ],
         "live": [description for description, _ in live_changes(request)],
     }
 

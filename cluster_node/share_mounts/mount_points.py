@@ -9,6 +9,7 @@ The result is a JSON object with these keys:
         had two sites.
     release: The code name of this node's system.
     is_server: Whether this node has been set up to store shares.
+    management_tls: Whether a server demands TLS on its management port.
 """
 
 import contextlib
@@ -37,6 +38,7 @@ def main() -> None:
         "writers": writer_sites(),
         "release": "".join(CODE_NAME.findall(Path("/etc/os-release").read_text(encoding="utf-8"))),
         "is_server": os.path.exists("/etc/cluster/glusterfs.json"),
+        "management_tls": os.path.exists("/var/lib/glusterd/secure-access"),
     }
     print(json.dumps(result))
 

@@ -16,7 +16,7 @@ from contextlib import suppress
 from pathlib import Path
 
 CONFIGS = ("/etc/slurm/slurm.conf", "/etc/slurm-llnl/slurm.conf", "/usr/local/etc/slurm.conf")
-OWN_MARK = "# Written by cluster"
+OWN_MARK, USER_MARK = "# Written by cluster", "cluster Slurm user"
 SECONDS = 45  # for all questions to the controller; the inspection of a node has twice as long
 AT_WORK = "--states=RUNNING,SUSPENDED,CONFIGURING"
 
@@ -30,7 +30,8 @@ def conflicts(users: dict[str, int]) -> Iterator[str]:
                     yield f"the {kind} {name} has the ID {other}"
                 break
             with suppress(KeyError):
-                yield f"the ID {uid} belongs to the {kind} {by_id(uid)[0]}"
+                if (owner := by_id(uid)[0]) != f"{name[:25]}.former":  # see users.py
+                    yield f"the ID {uid} belongs to the {kind} {owner}"
 
 
 def runs_jobs() -> bool:
@@ -68,6 +69,14 @@ def endangered_jobs(config: str, wanted: dict[str, list[str]]) -> dict[str, obje
     return jobs
 
 
+def jobs_of_leaving(users: dict[str, int]) -> list[list[str]]:
+    """Return the ID and user of each job whose user is being removed. Without a controller, there are none."""
+    ids = [str(it.pw_uid) for it in pwd.getpwall() if it.pw_gecos == USER_MARK and it.pw_name not in users]
+    with suppress(OSError, subprocess.SubprocessError):
+        return ask(time.monotonic() + 20, "squeue", f"--users={','.join(ids)}", "--format=%i %u") if ids else []
+    return []
+
+
 def main() -> None:
     """Print the report as JSON."""
     texts = {path: Path(path).read_text(errors="replace") for path in CONFIGS if os.path.exists(path)}
@@ -80,5 +89,6 @@ def main() -> None:
         "state": "".join(re.findall(r"(?m)^StateSaveLocation=(.*)$", own)) if controls else "",
         "runs_jobs": bool(own) and runs_jobs(),
         "jobs": endangered_jobs(own, partitions) if partitions and own and is_controller else {},
+        "jobs_of_leaving": jobs_of_leaving(json.loads(sys.argv[1])) if partitions and is_controller else [],
     }
     print(json.dumps(report))

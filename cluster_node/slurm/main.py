@@ -5,7 +5,7 @@ metrics         write the file for the node exporter
 answers         fail unless this node's slurmctld answers
 dump            dump the accounting database if slurmdbd is about to convert it
 wait            wait until this controller can take control back
-keep NODE...    delete all other compute nodes from the controller
+keep NODE...    delete all other compute nodes from the controller, and cancel the jobs of former users
 register        give the controller this node's hardware and partitions, and then do as `health` does
 health          drain this node if it is sick, and return it if it is well
 jobs            print the jobs for which a drain of this node waits
@@ -20,7 +20,7 @@ from collections.abc import Callable
 from cluster_node.base.errors import RefusedError
 from cluster_node.base.files import read_json
 from cluster_node.base.steps import run_step
-from cluster_node.slurm import bench, conversion, handover, health, mail, registration, status
+from cluster_node.slurm import bench, conversion, handover, health, mail, registration, status, users
 from cluster_node.slurm.tools import COMPUTE_SETTINGS, SETTINGS, Row
 
 
@@ -46,7 +46,7 @@ def main() -> None:
         "answers": answers,
         "dump": conversion.dump_if_due,
         "wait": handover.wait_for_accounting,
-        "keep": lambda *nodes: registration.remove_others(nodes),
+        "keep": lambda *nodes: [*users.cancel_jobs(), *registration.remove_others(nodes)],
         "register": register,
         "health": lambda: health.settle(read_json(COMPUTE_SETTINGS)),
         "jobs": lambda: registration.waiting_for(read_json(SETTINGS)["node"]),

@@ -17,6 +17,7 @@ Settings = Mapping[str, Any]
 def read_page(settings: Settings, server: str, address: str = "", seconds: float = 4.0) -> dict[str, Any]:
     """Return the page of a server, by default on this node; an empty one if the server does not answer."""
     context = ssl.create_default_context(cafile=settings["authority"])
+    context.load_cert_chain(f"{settings['certificate']}/cert.pem", f"{settings['certificate']}/key.pem")
     port = PAGE_PORTS[server] + TLS_OFFSET
     try:
         with closing(

@@ -1,11 +1,13 @@
 """Manage the application accounts and their permissions on keys (znodes).
 
 ZooKeeper has no list of accounts. Instead, each ACL entry names an account and a hash of its password. The ACL of
-a key does not apply to its child keys. A child key belongs to the application that creates it.
+a key does not apply to its child keys. The application sets the ACLs of those, and this module only keeps the
+hashes in them current.
 """
 
 import json
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from functools import partial
 from typing import Any
 
@@ -15,6 +17,8 @@ from cluster_node.zookeeper.membership import log_in
 from cluster_node.zookeeper.messages import ALL, EVERYONE_READS, AclEntry, identity
 
 MANAGED_KEYS_PATH = "/cluster"  # this key lists the keys whose ACLs `cluster` manages
+LOCKED = "locked"
+Logins = dict[str, set[str]]
 AclsByKey = dict[str, set[AclEntry]]  # by key
 Change = tuple[str, Callable[[], object]]
 
@@ -48,7 +52,11 @@ def plan_changes(client: Client, settings: Mapping[str, Any]) -> Iterator[Change
         acl = desired.get(key, root_acl)
         if read_value(client, key) is None:
             yield f"create {key}", partial(client.create, key, b"", sorted(acl))
-        elif client.rights(key) != acl:
+            continue
+        # The key's own ACL comes last, so that a run that was interrupted is continued.
+        if (present := client.rights(key)) != acl or is_rotating(acl):
+            yield from changes_below(client, key, logins(present), logins(acl), desired.keys())
+        if present != acl:
             yield f"set the ACL of {key}", partial(client.set_rights, key, sorted(acl))
     record = json.dumps(sorted(desired)).encode()
     if recorded is None:
@@ -57,14 +65,70 @@ def plan_changes(client: Client, settings: Mapping[str, Any]) -> Iterator[Change
         yield f"update {MANAGED_KEYS_PATH}", partial(client.write, MANAGED_KEYS_PATH, record)
 
 
+def logins(acl: Iterable[AclEntry]) -> Logins:
+    """Return the identities in an ACL, by the name of their account. Root needs no entry, and is left out."""
+    found: Logins = {}
+    for entry in acl:
+        if entry.scheme == "digest" and (name := entry.account.partition(":")[0]) != ROOT:
+            found.setdefault(name, set()).add(entry.account)
+    return found
+
+
+def is_rotating(acl: Iterable[AclEntry]) -> bool:
+    """Return whether an account has two passwords. Its clients then create keys that know only one of them."""
+    return any(len(identities) > 1 for identities in logins(acl).values())
+
+
+def changes_below(client: Client, top: str, old: Logins, new: Logins, others: Collection[str]) -> Iterator[Change]:
+    """Yield the changes that give the keys below `top` the present passwords of its old and new accounts.
+
+    An account that has left keeps its entries, with a hash that no password has. So it can come back.
+    """
+    valid = {name: new.get(name) or {f"{name}:{LOCKED}"} for name in {*old, *new}}
+    parents, wrong = [top] if valid else [], {}
+    while parents:
+        parent = parents.pop()
+        with gone_is_fine():
+            keys = (f"{parent.rstrip('/')}/{name}" for name in client.children(parent))
+            parents += [key for key in keys if key not in others and key not in (MANAGED_KEYS_PATH, "/zookeeper")]
+            if parent != top and (acl := with_logins(present := client.rights(parent), valid)) != present:
+                wrong[parent] = sorted(acl)
+
+    def correct() -> None:
+        for key, acl in wrong.items():
+            with gone_is_fine():
+                client.set_rights(key, acl)
+
+    if wrong:
+        yield f"set the passwords in the ACLs below {top}", correct
+
+
+def with_logins(acl: Iterable[AclEntry], valid: Logins) -> set[AclEntry]:
+    """Return an ACL in which these accounts have these identities, and the same rights as before."""
+    return {
+        entry._replace(account=account)
+        for entry in acl
+        for account in (entry.scheme == "digest" and valid.get(entry.account.partition(":")[0])) or [entry.account]
+    }
+
+
+@contextmanager
+def gone_is_fine() -> Iterator[None]:
+    """Ignore that a client has deleted a key."""
+    try:
+        yield
+    except ZooKeeperError as error:
+        if error.code != NO_KEY:
+            raise
+
+
 def desired_acls(accounts: list[Mapping[str, Any]]) -> AclsByKey:
     """Return the ACLs for the keys of these accounts. Everyone with a certificate can list the top level."""
     acls: AclsByKey = {"/": {EVERYONE_READS}}
     for account in accounts:
         for prefix in account["prefixes"]:
-            acls.setdefault(prefix.rstrip("/") or "/", set()).add(
-                owner_entry(account["name"], account["password"])
-            )
+            entries = (owner_entry(account["name"], password) for password in account["passwords"])
+            acls.setdefault(prefix.rstrip("/") or "/", set()).update(entries)
     return acls
 
 
@@ -81,9 +145,6 @@ def parent_keys(key: str) -> list[str]:
 
 def read_value(client: Client, key: str) -> bytes | None:
     """Return the value of a key, or None if the key does not exist."""
-    try:
+    with gone_is_fine():
         return client.get(key)[0]
-    except ZooKeeperError as error:
-        if error.code != NO_KEY:
-            raise
-        return None
+    return None

@@ -7,6 +7,7 @@ from typing import Any
 from cluster_cli.contract.declarations import Listener
 from cluster_cli.contract.holdings import Loss
 from cluster_cli.render.cluster import cluster_of
+from cluster_cli.topology.data_sources import named_clients
 from cluster_cli.topology.fields import IPAddress
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.names import names_by_address
@@ -46,7 +47,7 @@ def advice(topology: Topology, field: str, clients: list[IPAddress]) -> str:
     if field == "applications":
         return "add their nodes to an entry of `applications` that names the cache"
     key, firewall = field.partition(".")[2], topology.firewall
-    networks = (*(getattr(firewall, key) or firewall.clients), *map(ip_network, clients[:MAX_NAMED]))
+    networks = (*(getattr(firewall, key) or named_clients(topology)), *map(ip_network, clients[:MAX_NAMED]))
     more = ", and the networks of the others" if len(clients) > MAX_NAMED else ""
     return f"set `firewall: {{{key}: [{', '.join(map(str, networks))}]}}`{more}"
 

@@ -2,6 +2,7 @@
 
 import re
 from dataclasses import replace
+from functools import partial
 
 from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.security.secrets.runner_secrets import RUNNER_SECRETS
@@ -33,9 +34,8 @@ def declaration_of(name: str) -> SecretDeclaration | None:
         return DECLARATIONS_BY_NAME[name]
     for declaration in DECLARATIONS:
         if match := re.fullmatch(name_pattern(declaration.name), name):
-            return replace(
-                declaration, name=name, purpose=fill_placeholders(declaration.purpose, match.groupdict())
-            )
+            fill = partial(fill_placeholders, values=match.groupdict())
+            return replace(declaration, name=name, purpose=fill(declaration.purpose), partner=fill(declaration.partner))
     return None
 
 

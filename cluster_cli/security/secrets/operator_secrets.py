@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
+from cluster_cli.contract.kerberos import needed_principals
 from cluster_cli.render.load import topology_error
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.keytab import principals
@@ -58,16 +59,12 @@ def secret_problems(topology: Topology, entries: Mapping[str, Secret]) -> Iterat
 
 
 def keytab_problems(topology: Topology, path: FieldPath, value: str, command: str) -> Iterator[Problem]:
-    """Yield a problem if a share's keytab secret is invalid, or has no key for the share's principal."""
-    kerberos = topology.shares[str(path[1])].kerberos
-    assert kerberos is not None
-    keytab_principals = principals(value)
-    if not keytab_principals:
-        message = f"the secret {kerberos.keytab} is not a base64-encoded keytab file"
+    """Yield a problem if a keytab secret is invalid, or lacks a principal that a share or Hadoop needs."""
+    share = topology.shares[str(path[1])].kerberos if path[0] == "shares" else None
+    name, needed = command.rpartition(" ")[2], [share.principal] if share else needed_principals(topology)
+    if not (present := principals(value)):
+        message = f"the secret {name} is not a base64-encoded keytab file"
         yield Problem(path, message, f"run `base64 -w0 FILE | {command}`")
-    elif kerberos.principal not in keytab_principals:
-        message = (
-            f"the keytab {kerberos.keytab} has no key for {kerberos.principal}, "
-            f"only for {', '.join(keytab_principals)}"
-        )
-        yield Problem(path, message, f"correct `principal`, or enter the right keytab with `{command}`")
+    elif missing := [principal for principal in needed if principal not in present]:
+        message = f"the keytab {name} has no key for {', '.join(missing)}, only for {', '.join(present)}"
+        yield Problem(path, message, f"{'correct `principal`, or ' if share else ''}enter the right keytab with `{command}`")

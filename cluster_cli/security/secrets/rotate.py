@@ -84,4 +84,6 @@ def current_step(secrets: Secrets, declaration: SecretDeclaration) -> Step:
 
 def complete_step(secrets: Secrets, declaration: SecretDeclaration) -> Step | None:
     """Record that the current step is complete. Return the next step, or None after the last step."""
-    return secrets.advance(declaration.name, declaration.generate).step
+    partner = declaration_of(declaration.partner)
+    partners = {partner.name: partner.generate} if partner else {}
+    return secrets.advance(declaration.name, declaration.generate, **partners).step

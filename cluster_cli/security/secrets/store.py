@@ -144,12 +144,16 @@ class Secrets:
             self._write(current | {name: Secret(value=value)})
             return name in current
 
-    def advance(self, name: str, generate: Callable[[], str]) -> Secret:
-        """Advance a secret's rotation to its next step. `generate` supplies the new value for the first step."""
-        new_value = generate()
+    def advance(self, name: str, generate: Callable[[], str], **partners: Callable[[], str]) -> Secret:
+        """Advance a secret's rotation to its next step. `generate` supplies the new value for the first step.
+
+        The `partners` advance with it, in the same write.
+        """
+        new_values = {key: make() for key, make in {name: generate, **partners}.items()}
         with self.locked():
             current = self.entries()
-            current[name] = self.entry(name).after_next_step(new_value, datetime.now(UTC))
+            for key, value in new_values.items():
+                current[key] = self.entry(key).after_next_step(value, datetime.now(UTC))
             self._write(current)
             return current[name]
 

@@ -26,7 +26,7 @@ def account_problems(
         elif account is None and (entry.accounts or entry.engine != "memcached"):
             hint = f"name one of: {', '.join(entry.accounts)}" if entry.accounts else "add one to its `accounts`"
             yield Problem((*path, name), f"{name} accepts only clients with an account", hint)
-        elif account and account not in entry.accounts:
+        elif account and account not in (entry.account_names if isinstance(entry, Cache) else entry.accounts):
             hint = did_you_mean(account, entry.accounts) or f"add it under {path[-1]}.{name}.accounts"
             yield Problem((*path, name), f'{name} has no account "{account}"', hint)
 

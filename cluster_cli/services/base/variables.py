@@ -46,6 +46,7 @@ def base_vars(topology: Topology, access: Access, name: str, roles: Sequence[Rol
             else {}
         ),
         **({"base_repositories_of_roles": [grafana]} if grafana else {}),
+        **({"base_has_applications": True} if any(role.name == "application_settings" for role in roles) else {}),
         **({"base_bundle": True} if topology.system.bundle else {}),
     }
 

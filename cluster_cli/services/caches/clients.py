@@ -12,8 +12,9 @@ from cluster_cli.topology.model import Topology
 
 def client_settings(topology: Topology, application: Application, node: str) -> Iterator[ClientSettings]:
     """Yield the settings of each cache that the application uses on a node."""
-    for name, account in application.caches.items():
+    for name, chosen in application.caches.items():
         cache = topology.caches[name]
+        account = chosen or cache.default_account
         is_memcached = cache.engine == "memcached"
         values: Values = {
             "engine": cache.engine,

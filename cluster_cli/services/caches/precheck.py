@@ -6,6 +6,7 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
+from cluster_cli.services.caches.memcached import new_demands
 from cluster_cli.topology.caches import CLUSTER_ACCOUNT, REPLICATED_ENGINES, Cache, cache_account
 from cluster_cli.topology.model import Topology
 
@@ -91,4 +92,4 @@ def refuse_edited_password(name: str, accepted: Iterable[str], current: Iterable
         )
 
 
-PRECHECK = Precheck("redis.existing", lambda topology, _: list(topology.nodes), check_caches)
+PRECHECK = Precheck("redis.existing", lambda topology, _: list(topology.nodes), check_caches, new_demands)

@@ -55,9 +55,11 @@ def check_names(topology: Topology) -> Iterator[Problem]:
 
 
 def check_tls_enabled(topology: Topology) -> Iterator[Problem]:
-    """Report `tls: false`, which only Memcached supports."""
+    """Report `tls: false` and `login: false`, which only Memcached supports."""
     for name, cache in redis_caches(topology).items():
-        if "tls" in cache.model_fields_set and not cache.tls:
+        if not cache.login:
+            yield Problem(("caches", name, "login"), f"{cache.engine} always demands a login", "remove it")
+        if not cache.tls:
             yield Problem(("caches", name, "tls"), f"{cache.engine} always uses TLS", "remove it")
 
 

@@ -61,13 +61,12 @@ SECRETS = (
             f"is the {purpose} of the S3 account <account>",
             generate,
             lambda topology, name=name: [f"{name}.{it}" for it in accounts(topology)],  # type: ignore[misc]
-            stages=(NAME,),
-            why_not_rotatable="the account's clients need the new key at the same time",
-            leak_hint="delete it from secrets.yml, run `cluster secrets accept` and `up`, and update the clients",
+            stages=(NAME, "backup"),  # a repository may be in the cluster's own S3
+            partner=f"{partner}.<account>",
         )
-        for name, purpose, generate in (
-            (ACCESS_KEY, "access key ID", lambda: secrets.token_hex(16).upper()),
-            (SECRET_KEY, "secret access key", hexadecimal_key),
+        for name, partner, purpose, generate in (
+            (ACCESS_KEY, SECRET_KEY, "access key ID", lambda: secrets.token_hex(16).upper()),
+            (SECRET_KEY, ACCESS_KEY, "secret access key", hexadecimal_key),
         )
     ),
 )

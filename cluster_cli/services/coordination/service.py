@@ -7,7 +7,7 @@ from cluster_cli.base.keys import password
 from cluster_cli.contract.coordination import ROOT_ACCOUNT, certificate_name, password_name
 from cluster_cli.contract.declarations import Certificate, Listener, SecretDeclaration, SystemAccount, Target
 from cluster_cli.contract.picture import Group, Layer, holder_line, node_line
-from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.contract.service import Cluster, Role, Service, no_items
 from cluster_cli.services.coordination.alerts import alerts
 from cluster_cli.services.coordination.drills import drills
 from cluster_cli.services.coordination.engines import ENGINES, service_unit
@@ -152,15 +152,24 @@ COORDINATION = Service(
     certificates=certificates,
     secrets=(
         SecretDeclaration(
+            "coordination_<service>.root",
+            "the password with which the members administer coordination service <service>",
+            password,
+            no_items,  # the next declaration names it
+            stages=("coordination",),
+            why_not_rotatable="the members log in to each other with it, and accept only one value",
+            leak_hint="it is of no use without the certificate of a member or client",
+        ),
+        SecretDeclaration(
             "coordination_<service>.<account>",
             "the password of account <account> in coordination service <service>",
             password,
             password_names,
-            stages=("coordination",),
-            why_not_rotatable="an account can have only one password, "
-            "so clients with the old one would be rejected",
-            leak_hint="create another account with the same prefixes, switch the application to it, "
-            "and remove the old account",
+            stages=("coordination", "hadoop"),
+            has_one_value=lambda topology, secret: any(
+                secret.startswith(f"coordination_{name}.") and service.engine == "etcd"
+                for name, service in topology.coordination.items()
+            ),
         ),
     ),
     members=members,

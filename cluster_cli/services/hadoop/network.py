@@ -1,4 +1,4 @@
-"""Declare the nodes and ports of Hadoop. Hadoop trusts every client, so only these nodes may connect."""
+"""Declare the nodes and ports of Hadoop."""
 
 from collections.abc import Iterator
 
@@ -28,7 +28,7 @@ PORTS = {  # besides the pages
 }
 ACTIVE_PORTS = (8030, 8032)  # a range that only the active ResourceManager opens
 JOB_PORTS = (8100, 8199)  # the master of each MapReduce job takes three
-SHUFFLE_PORT, DATANODE_LOOPBACK_PORT = 13562, 9865
+SHUFFLE_PORT, DATANODE_LOOPBACK_PORT, KDC_PORT = 13562, 9865, 88
 
 
 def unit(server: str) -> str:
@@ -53,6 +53,8 @@ def listeners(topology: Topology) -> Iterator[Listener]:
         return
     everyone = node_sources(topology, trusted_nodes(topology, hadoop))
     keepers = node_sources(topology, (*hadoop.namenodes, *hadoop.journalnodes))
+    for node in hadoop.kdc_nodes:
+        yield Listener(SECTION, node, KDC_PORT, "Kerberos", "krb5kdc", everyone, cluster_addresses(topology).get(node))
     for server, nodes in hadoop.servers.items():
         sources, what = keepers if server in ("zkfc", "journalnode") else everyone, f"Hadoop's {TITLES[server]}"
         for node in nodes:

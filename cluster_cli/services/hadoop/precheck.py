@@ -1,6 +1,10 @@
 """Refuse a run that would take over another Hadoop, or stop servers that HDFS still needs."""
 
+from collections.abc import Iterator
+
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.holdings import Loss
+from cluster_cli.contract.kerberos import realm
 from cluster_cli.contract.members import majority
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
 from cluster_cli.services.hadoop.network import trusted_nodes
@@ -51,4 +55,19 @@ def check_metadata_stays(hadoop: Hadoop, answers: NodeOutputs) -> None:
             )
 
 
-PRECHECK = Precheck("hadoop.existing", arguments, check)
+def losses(topology: Topology, answers: NodeOutputs) -> Iterator[Loss]:
+    """Yield a loss if all servers must stop, because they get another realm, or their first one, or none."""
+    wanted = realm(topology)
+    if topology.hadoop and (present := {answer["realm"] for answer in answers.values()} - {None, wanted}):
+        clients = sorted({client for answer in answers.values() for client in answer["clients"]})
+        change = f"changes to the realm {wanted}" if wanted else "is turned off"
+        demand = "; users then need an entry in `users`, and a ticket" if wanted and "" in present else ""
+        yield Loss(
+            "hadoop.kerberos",
+            f"{change}, so all servers stop together, and running jobs end. Files and owners stay{demand}"
+            + (f". Connected now: {', '.join(clients)}" if clients else ""),
+            "set `kerberos: {enabled: false}`" if "" in present else f"keep the realm {min(present)}",
+        )
+
+
+PRECHECK = Precheck("hadoop.existing", arguments, check, losses)

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 
 from cluster_cli.contract.coordination import ZOOKEEPER_PORT
+from cluster_cli.services.hadoop import security
 from cluster_cli.services.hadoop.network import DATANODE_LOOPBACK_PORT, JOB_PORTS, PORTS
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.fields import SECOND, mebibytes
@@ -23,6 +24,7 @@ STATE_STORE = "org.apache.hadoop.yarn.server.resourcemanager.recovery.ZKRMStateS
 LOGIN = "@${cluster.runtime}/zookeeper-login"  # each unit has its own copy of this file
 HEARTBEATS = 30 * SECOND  # a DataNode is dead after ten heartbeats and two intervals of the NameNode's check
 FILES = {"yarn.scheduler.capacity.": "capacity-scheduler", "yarn.app.mapreduce.": "mapred-site"}
+FILES |= {"ssl.server.": "ssl-server", "ssl.client.": "ssl-client"}
 FILES |= {"dfs.": "hdfs-site", "yarn.": "yarn-site", "mapreduce.": "mapred-site", "": "core-site"}
 
 # Hadoop's own limits would keep a client waiting for minutes for a node that has lost power.
@@ -182,13 +184,21 @@ def fixed_properties(topology: Topology, hadoop: Hadoop, node: str) -> Propertie
 def server_files(topology: Topology, hadoop: Hadoop, node: str) -> dict[str, dict[str, str]]:
     """Return the configuration of a node's servers."""
     defaults = FOR_ALL | FOR_SERVERS | (FOR_YARN if hadoop.yarn else {})
-    return by_file(defaults | dict(hadoop.settings) | fixed_properties(topology, hadoop, node))
+    fixed = fixed_properties(topology, hadoop, node)
+    if hadoop.kerberos.enabled:
+        defaults |= security.defaults(topology, hadoop)
+        fixed |= security.for_all(topology, hadoop) | security.for_servers(topology, hadoop, node)
+    return by_file(defaults | dict(hadoop.settings) | fixed)
 
 
 def client_files(topology: Topology, hadoop: Hadoop) -> dict[str, dict[str, str]]:
     """Return the configuration of commands and jobs."""
     yarn = FOR_YARN | FOR_JOBS | yarn_addresses(topology, hadoop.yarn) if hadoop.yarn else {}
-    return by_file(FOR_ALL | FOR_CLIENTS | yarn | dict(hadoop.settings) | hdfs_addresses(topology, hadoop))
+    defaults, fixed = FOR_ALL | FOR_CLIENTS | yarn, hdfs_addresses(topology, hadoop)
+    if hadoop.kerberos.enabled:
+        defaults |= security.defaults(topology, hadoop)
+        fixed |= security.for_all(topology, hadoop)
+    return by_file(defaults | dict(hadoop.settings) | fixed)
 
 
 def by_file(properties: Mapping[str, object]) -> dict[str, dict[str, str]]:

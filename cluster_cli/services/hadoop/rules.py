@@ -9,6 +9,7 @@ from pathlib import PurePosixPath
 from cluster_cli.contract.members import majority
 from cluster_cli.services.hadoop.network import NAME, SECTION
 from cluster_cli.services.hadoop.properties import ZNODE
+from cluster_cli.services.hadoop.security import check_kerberos
 from cluster_cli.services.hadoop.variables import LAB_CHECKSUMS
 from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.hadoop import Hadoop
@@ -18,7 +19,8 @@ from cluster_cli.topology.problems import Problem, did_you_mean
 MIN_HEAP_MIB, MIN_SITES = 128, 3
 RESERVED = re.compile(
     r"fs\.defaultFS|dfs\.(nameservices|hosts.*|ha\.(namenodes|automatic-failover|fencing).*|.*(address|\.dir).*)"
-    r"|ha\.zookeeper\.(quorum|auth|acl)|hadoop\.security\.authentication"
+    r"|ha\.zookeeper\.(quorum|auth|acl)|hadoop\.security\.auth(entic|oriz)ation"
+    r"|(dfs|yarn|hadoop\.http)\..*(principal|keytab|http\.policy).*|ssl\..*"
     r"|yarn\.(resource|node)manager\.(ha\..*|zk-(address|auth|acl)|store\.class|.*(address|hostname).*)"
 )
 FIELDS = {  # properties that a field sets
@@ -124,6 +126,7 @@ def rules(topology: Topology) -> Iterator[Problem]:
         check_source,
         check_resources,
         check_settings,
+        check_kerberos,
     )
     for check in checks:
         yield from check(topology, topology.hadoop) if topology.hadoop else ()

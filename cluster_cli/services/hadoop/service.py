@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.declarations import RestartableUnit, SystemAccount
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.services.hadoop import security
 from cluster_cli.services.hadoop.alerts import METRIC, alerts
 from cluster_cli.services.hadoop.holdings import holdings
 from cluster_cli.services.hadoop.members import drills, members
@@ -29,6 +30,8 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     topology, hadoop = cluster.topology, cluster.topology.hadoop
     if not hadoop:
         return
+    if node in hadoop.kdc_nodes:
+        yield security.kdc_role(topology, hadoop, node)
     testers = topology.backup.nodes if hadoop.backup is not False and topology.backup else ()
     if node in (*trusted_nodes(topology, hadoop), *testers):
         servers = servers_of(topology, hadoop, node)
@@ -36,7 +39,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         yield Role(
             NAME,
             {**shared_vars(topology, cluster.access.topology), **node_vars(topology, hadoop, node)},
-            (NAME,),
+            (NAME, *([f"{NAME}/kerberos"] if hadoop.kerberos.enabled else [])),
             (*map(unit, servers), *([METRICS_UNIT] if reports else [])),
             (METRICS_FILE,) if reports else (),
             conflicts=OTHER_UNITS,
@@ -89,11 +92,13 @@ def picture(topology: Topology) -> Iterator[Group | Link]:
 HADOOP = Service(
     name=NAME,
     title="Set up Hadoop",
-    roles=(NAME,),
+    roles=("kdc", NAME),
     on_node=on_node,
     rules=(rules,),
     members=members,
     listeners=listeners,
+    certificates=security.certificates,
+    secrets=security.SECRETS,
     alerts=alerts,
     restartable_units=restartable_units,
     stores=stores,
@@ -109,6 +114,7 @@ HADOOP = Service(
     data_advice={"hadoop": "To move its files, set up the new cluster on other machines, and use `hadoop distcp`"},
     stop_if_removed=(
         METRICS_UNIT,
+        security.KDC_UNIT,
         *map(unit, ("nodemanager", "resourcemanager", "zkfc", "namenode", "datanode", "journalnode")),
     ),
     waits_for_peers=tuple(map(unit, TITLES)),  # for their names, which a lab gives back after the boot

@@ -6,6 +6,7 @@ from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.coordination import certificate_name, password_name
+from cluster_cli.services.hadoop import security
 from cluster_cli.services.hadoop.network import NAME, trusted_nodes
 from cluster_cli.services.hadoop.properties import client_files, server_files
 from cluster_cli.topology.addresses import address_texts
@@ -47,6 +48,7 @@ def node_vars(topology: Topology, hadoop: Hadoop, node: str) -> dict[str, Any]:
         "hadoop_address": address_texts(topology, "cluster")[node],
         "hadoop_servers": servers,
         "hadoop_is_client": node in trusted_nodes(topology, hadoop),
+        "hadoop_kerberos": security.role_vars(topology, hadoop, node),
         "hadoop_server_files": server_files(topology, hadoop, node) if servers else {},
     }
 

@@ -61,10 +61,10 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     api_clients = (*members, *pods, *node_sources(topology, balancer.nodes if balancer else ()))
     for node in kubernetes.nodes:
         yield Listener(SECTION, node, KUBELET_PORT, "kubelet", "kubelet", (*members, *pods))
-        yield Listener(SECTION, node, PROXY_PORT, "kube-proxy", "", ())
+        yield Listener(SECTION, node, PROXY_PORT, "kube-proxy", "", (), accounts=())
         yield Listener(SECTION, node, NODE_PORTS[0], "NodePorts", "", (), last_port=NODE_PORTS[-1], forwarded=True)
         for port in (*LOCAL_PORTS, *(LOCAL_CONTROL_PORTS if node in kubernetes.control_plane else ())):
-            yield Listener(SECTION, node, port, "Kubernetes", "", (), LOOPBACK)
+            yield Listener(SECTION, node, port, "Kubernetes", "", (), LOOPBACK, accounts=())
     for node in kubernetes.control_plane:
         yield Listener(SECTION, node, API_PORT, "the API of Kubernetes", "", api_clients)
         for port in (ETCD_PORT, PEER_PORT):

@@ -8,6 +8,7 @@ from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
 from cluster_cli.topology.sources import nodes_by_name
+from cluster_cli.topology.servers import ClusterTls
 from cluster_cli.topology.walks import backends
 
 
@@ -69,7 +70,7 @@ def backends_have_weight(topology: Topology) -> Iterator[Problem]:
 def verified_servers_have_a_name(topology: Topology) -> Iterator[Problem]:
     """Report backends with `tls.verify` but no `tls.name`, which would accept any certificate from the CA."""
     for path, _, backend in backends(topology):
-        if backend.tls and backend.tls.verify and not backend.tls.name:
+        if backend.tls and backend.tls.verify and not backend.tls.name and not isinstance(backend.tls, ClusterTls):
             message = "the servers' certificates cannot be verified without a name"
             yield Problem((*path, "tls"), message, "add `name: app.example.com`, or `verify: false`")
 

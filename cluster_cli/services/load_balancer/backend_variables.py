@@ -122,6 +122,7 @@ def servers_vars(topology: Topology, backend: Backend) -> list[dict[str, Any]]:
             **weight_vars(topology, backend, name, server),
             **agent_vars(backend),
             **({"options": server.options} if server.options else {}),
+            **({"tls_name": server.node} if backend.tls == ClusterTls() else {}),
         }
         for name, server in backend.all_servers.items()
     ]

@@ -1,6 +1,7 @@
 """Declare the ports on which the programs of monitoring nodes listen."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from cluster_cli.contract.declarations import Listener
 from cluster_cli.topology.addresses import LOOPBACK, traffic_addresses
@@ -29,7 +30,8 @@ def listeners(topology: Topology) -> Iterator[Listener]:
             path, node, ALERTMANAGER_PORT, "Alertmanager", "prometheus-aler", clients, address_of.get(node)
         )
         if topology.load_balancers:
-            yield Listener(path, node, PROBER_PORT, "probes of frontends", "prometheus-blac", (), LOOPBACK)
+            prober = Listener(path, node, PROBER_PORT, "probes of frontends", "prometheus-blac", (), LOOPBACK)
+            yield replace(prober, accounts=("prometheus",))
         if len(monitoring_nodes) > 1:
             description = "Alertmanagers among each other"
             yield Listener(path, node, GOSSIP_PORT, description, "prometheus-aler", peers, address_of.get(node))

@@ -1,7 +1,9 @@
 """Declare OpenSearch, the proxy that checks its clients, and OpenSearch Dashboards."""
 
 from collections.abc import Iterator
+from functools import partial
 from ipaddress import IPv4Address
+from itertools import permutations
 
 from cluster_cli.base.keys import password
 from cluster_cli.contract.alerts import NON_URGENT_FACTOR, Alert, urgent_seconds
@@ -19,6 +21,7 @@ from cluster_cli.contract.log_search import RECEIVER_SECRET, SEARCH_PORT, log_se
 from cluster_cli.contract.members import Members, is_node_healthy, majority
 from cluster_cli.contract.picture import Group, Layer, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.contract.tunnels import Tunnel
 from cluster_cli.services.opensearch import variables
 from cluster_cli.services.opensearch.holdings import holdings, stores
 from cluster_cli.services.opensearch.rules import rules
@@ -31,6 +34,7 @@ from cluster_cli.topology.sources import node_sources, operator_sources
 from cluster_node.opensearch.api import PORT
 
 METRIC, DASHBOARDS = "cluster_opensearch", f"{NAME}-dashboards"
+DASHBOARDS_ACCOUNT = DASHBOARDS  # as the makers' package names it
 DASHBOARDS_PORT, LOCAL_DASHBOARDS_PORT, LOOPBACK = 5601, 5602, IPv4Address("127.0.0.1")
 
 
@@ -55,10 +59,11 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     operators, is_alone = operator_sources(topology), len(search.nodes) == 1
     clients = (*node_sources(topology, topology.logs.nodes), *operators)
     peers = () if is_alone else node_sources(topology, search.nodes)
+    behind_proxy = partial(Listener, SECTION, accounts=(SERVER, PROXY, *([DASHBOARDS_ACCOUNT] if search.dashboards else [])))
     for node in search.nodes:
         own = LOOPBACK if is_alone else cluster_addresses(topology).get(node)
-        yield Listener(SECTION, node, PORT, "OpenSearch", "java", (), LOOPBACK)
-        yield Listener(SECTION, node, MEMBER_PORT, "OpenSearch's members", "java", peers, own)
+        yield behind_proxy(node, PORT, "OpenSearch", "java", (), LOOPBACK)
+        yield behind_proxy(node, MEMBER_PORT, "OpenSearch's members", "java", peers, own)
         for address in variables.proxy_addresses(topology, node):
             yield Listener(SECTION, node, SEARCH_PORT, "OpenSearch's proxy", "nginx", clients, address)
             if search.dashboards:
@@ -66,7 +71,13 @@ def listeners(topology: Topology) -> Iterator[Listener]:
                     SECTION, node, DASHBOARDS_PORT, "the proxy of Dashboards", "nginx", operators, address
                 )
         if search.dashboards:
-            yield Listener(SECTION, node, LOCAL_DASHBOARDS_PORT, "OpenSearch Dashboards", "", (), LOOPBACK)
+            yield behind_proxy(node, LOCAL_DASHBOARDS_PORT, "OpenSearch Dashboards", "", (), LOOPBACK)
+
+
+def tunnels(topology: Topology) -> Iterator[Tunnel]:
+    """Yield the port between the members, which has no TLS without the security plugin."""
+    nodes = search_nodes(topology)
+    yield from (Tunnel(node, MEMBER_PORT, other) for node, other in permutations(nodes, 2))
 
 
 def kernels(topology: Topology) -> Iterator[KernelNeed]:
@@ -154,8 +165,7 @@ def secret(name: str, purpose: str) -> SecretDeclaration:
         password,
         lambda topology: [name] if log_search(topology) else [],
         stages=(NAME, "logs"),
-        why_not_rotatable="the proxy of OpenSearch accepts only one password for each user",
-        leak_hint="delete it from secrets.yml, and run `cluster secrets accept` and `up --full`; no logs are lost",
+        has_one_value=lambda *_: True,
     )
 
 
@@ -168,6 +178,7 @@ OPENSEARCH = Service(
     kernels=kernels,
     members=members,
     listeners=listeners,
+    tunnels=tunnels,
     certificates=lambda topology, node: [Certificate(NAME)] if node in search_nodes(topology) else [],
     secrets=(
         secret("log_search_password", 'the password of OpenSearch and its Dashboards (user "admin")'),

@@ -22,7 +22,7 @@ PASSWORD_FOLDER = "/etc/cluster/fencing/passwords"  # the role `fencing` writes 
 IPMITOOL_FOLDER = "/etc/cluster/fencing/ipmitool"
 MPATHPERSIST = "/usr/local/lib/cluster/san-mpathpersist"  # the role `san` writes it
 
-LAB_USER, LAB_SECRET = "fence", "lab_controllers"
+LAB_USER, LAB_SECRET = "fence", "lab_controllers"  # the role's ipmitool replaces this name by a secret one
 LAB_PORTS = range(62300, 65300)  # above the ports that Linux gives to clients
 # The lab's switch answers when it is done, so the agent need not wait. Without its own time limit, the agent
 # would wait for ever for a removed node to start, and the fencing would fail.

@@ -176,6 +176,7 @@ PACEMAKER = Service(
     stores=stores,
     members=lambda topology: (*members(topology), *drbd.members(topology)),
     listeners=listeners,
+    tunnels=drbd.tunnels,
     certificates=corosync.certificates,
     secrets=(
         SecretDeclaration(

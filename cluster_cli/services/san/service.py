@@ -13,6 +13,7 @@ from cluster_cli.contract.members import Members
 from cluster_cli.contract.picture import Group, Layer, Link, node_line, unit_line
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
 from cluster_cli.contract.service import Service
+from cluster_cli.contract.tunnels import Tunnel
 from cluster_cli.services.san import luns
 from cluster_cli.services.san.data import holdings, stores
 from cluster_cli.services.san.rules import disk_claims, rules
@@ -62,6 +63,13 @@ def listeners(topology: Topology) -> Iterator[Listener]:
             sources = node_sources(topology, luns.initiators(topology), network)
             address = traffic_addresses(topology, network).get(target.node)
             yield Listener(("san", "target"), target.node, PORT, "iSCSI target", "", sources, address)
+
+
+def tunnels(topology: Topology) -> Iterator[Tunnel]:
+    """Yield each path to the cluster's own target."""
+    if target := topology.san.target if topology.san else None:
+        for network in target.networks:
+            yield from (Tunnel(target.node, PORT, node, network) for node in luns.initiators(topology))
 
 
 def members(topology: Topology) -> Iterator[Members]:
@@ -164,6 +172,7 @@ SAN = Service(
     stores=stores,
     members=members,
     listeners=listeners,
+    tunnels=tunnels,
     secrets=SECRETS,
     alerts=alerts,
     drills=drills,

@@ -4,10 +4,12 @@ If a share has two sites, the active site accepts the writes, and the passive si
 """
 
 import json
+from collections.abc import Iterator
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.holdings import Loss
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
-from cluster_cli.services.shares.variables import OLD_RELEASE, mounts, pool_servers
+from cluster_cli.services.shares.variables import connected_nodes, OLD_RELEASE, mounts, pool_servers
 from cluster_cli.topology.model import Topology
 
 
@@ -68,4 +70,16 @@ def check(topology: Topology, answers: NodeOutputs, accepted: ValidSecrets) -> N
     refuse_mixed_pool(topology, answers)
 
 
-PRECHECK = Precheck("share_mounts.mount_points", arguments, check)
+def losses(topology: Topology, answers: NodeOutputs) -> Iterator[Loss]:
+    """Yield a loss if the pool must stop as a whole, to turn TLS for its management on or off."""
+    servers, is_trusted = (answers.get(node) for node in pool_servers(topology)), topology.network.trusted
+    if any(reply and reply["is_server"] and reply["management_tls"] == is_trusted for reply in servers):
+        yield Loss(
+            "shares",
+            f"stop for about a minute, to turn TLS for their management {'off' if is_trusted else 'on'}. They are "
+            f"mounted again on {', '.join(connected_nodes(topology))}, where programs must open their files again",
+            f"{'remove' if is_trusted else 'set'} `network: {{trusted: true}}`",
+        )
+
+
+PRECHECK = Precheck("share_mounts.mount_points", arguments, check, losses)

@@ -69,6 +69,11 @@ def metrics_interval(topology: Topology) -> int:
     return topology.monitoring.interval_seconds if topology.monitoring else 0
 
 
+def management_tls(topology: Topology) -> list[str]:
+    """Return the certificate and the CA for the connections to glusterd; empty if they are not encrypted."""
+    return [] if topology.network.trusted else [folder(CERTIFICATE), CA_FILE]
+
+
 def glusterfs_vars(topology: Topology, node: str) -> dict[str, Any]:
     """Return the variables of role glusterfs; empty if the node has no brick."""
     if node not in pool_servers(topology):
@@ -82,6 +87,7 @@ def glusterfs_vars(topology: Topology, node: str) -> dict[str, Any]:
         ],
         "glusterfs_certificate": folder(CERTIFICATE),
         "glusterfs_authority": CA_FILE,
+        "glusterfs_management_tls": management_tls(topology),
         "glusterfs_metrics_seconds": metrics_interval(topology),
     }
 
@@ -112,6 +118,7 @@ def share_mounts_vars(topology: Topology, node: str) -> dict[str, Any]:
     # A container cannot use the kernel's client.
     ceph_client = {"client": "fuse.ceph" if topology.shares_kernel(node) else "ceph", "user": f"node-{node}"}
     return {
+        **({"share_mounts_management_tls": management_tls(topology)} if node in connected_nodes(topology) else {}),
         "share_mounts_list": [
             {"name": name, "path": path, "servers": list(node_addresses(address_of, share.members))}
             | (ceph_client if share.engine == "cephfs" else {})

@@ -2,12 +2,13 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.declarations import Listener
+from cluster_cli.contract.declarations import Certificate, Listener
 from cluster_cli.contract.frontends import ServiceFrontend
-from cluster_cli.topology.addresses import cluster_addresses
+from cluster_cli.topology.addresses import LOOPBACK, cluster_addresses
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.frontends import Tls
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.servers import ClusterTls
 from cluster_cli.topology.shares import BRICK_PORTS
 from cluster_cli.topology.sources import node_sources
 from cluster_node.slurm.tools import ACCOUNTING_PORT
@@ -31,7 +32,8 @@ def listeners(topology: Topology) -> Iterator[Listener]:
         yield Listener(SECTION, node, ACCOUNTING_PORT, "Slurm's accounting", process, members)
         if slurm.rest and (balancer := topology.load_balancers.get(slurm.rest.through)):
             balancers, address = node_sources(topology, balancer.nodes), cluster_addresses(topology).get(node)
-            yield Listener(SECTION, node, REST_PORT, "Slurm's REST API", "slurmrestd", balancers, address)
+            yield Listener(SECTION, node, REST_PORT, "Slurm's REST API", "stunnel4", balancers, address)
+            yield Listener(SECTION, node, REST_PORT, "Slurm's REST API", "slurmrestd", (), LOOPBACK)
     for node in slurm.nodes:
         yield Listener(SECTION, node, SRUN_PORTS[0], "srun", "", members, last_port=SRUN_PORTS[-1])
     peers = (*node_sources(topology, slurm.compute_nodes), *node_sources(topology, slurm.compute_nodes, "compute"))
@@ -42,11 +44,17 @@ def listeners(topology: Topology) -> Iterator[Listener]:
         )
 
 
+def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
+    """Yield the certificate of the REST API on a controller."""
+    if (slurm := topology.slurm) and slurm.rest and node in slurm.controllers:
+        yield Certificate(NAME, combined=True)
+
+
 def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
     """Yield the frontend of the REST API."""
     if (slurm := topology.slurm) and slurm.rest:
-        check = {"type": "tcp", "interval": "2s", "fall": 2, "rise": 1}
-        servers = {"nodes": slurm.controllers, "port": REST_PORT, "mode": "tcp", "check": check}
+        check = {"type": "tcp", "interval": "2s", "fall": 2, "rise": 1, "port": REST_PORT}  # so without TLS
+        servers = {"nodes": slurm.controllers, "port": REST_PORT, "mode": "tcp", "check": check, "tls": ClusterTls()}
         yield ServiceFrontend(
             tls=Tls(),
             balancer=slurm.rest.through,

@@ -57,7 +57,21 @@ def check(topology: Topology, answers: NodeOutputs, _: ValidSecrets) -> None:
             )
 
 
-def losses(topology: Topology, answers: NodeOutputs) -> Iterator[Loss]:
+def losses(topology: Topology, answers: NodeOutputs) -> tuple[Loss, ...]:
+    """Return the changes that would end jobs."""
+    return (*partition_losses(topology, answers), *user_losses(answers))
+
+
+def user_losses(answers: NodeOutputs) -> Iterator[Loss]:
+    """Yield a loss for each removed user who has jobs."""
+    rows = {(job, user) for answer in answers.values() for job, user in answer.get("jobs_of_leaving", ())}
+    for user in sorted({user for _, user in rows}):
+        jobs = sorted(job for job, owner in rows if owner == user)
+        text = f"is removed, which would end {count(len(jobs), 'job')}: {', '.join(jobs[:SHOWN_JOBS])}"
+        yield Loss(f"slurm.users.{user}", text, "keep the user until the jobs have ended")
+
+
+def partition_losses(topology: Topology, answers: NodeOutputs) -> Iterator[Loss]:
     """Yield a loss for each partition that is removed or gets smaller under its jobs."""
     known = {
         name: jobs for answer in answers.values() for name, jobs in answer["jobs"].items() if jobs is not None

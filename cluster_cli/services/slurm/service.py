@@ -10,7 +10,7 @@ from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.slurm.alerts import alerts
 from cluster_cli.services.slurm.holdings import holdings
 from cluster_cli.services.slurm.members import drills, members
-from cluster_cli.services.slurm.network import NAME, SECTION, frontends, listeners
+from cluster_cli.services.slurm.network import NAME, SECTION, certificates, frontends, listeners
 from cluster_cli.services.slurm.precheck import PRECHECK
 from cluster_cli.services.slurm.rules import rules
 from cluster_cli.services.slurm.status import STATUS
@@ -20,7 +20,8 @@ from cluster_node.slurm.tools import DUMPS, MAIL_QUEUE, METRIC, METRICS_FILE
 
 REPORTER, MUNGE_KEY, TOKEN_KEY = "cluster-slurm-metrics", "slurm_munge_key", "slurm_token_key"
 MAIL_TIMER = "cluster-slurm-mail.timer"
-DAEMONS = ("slurmd", "slurmrestd", "slurmctld", "slurmdbd")
+REST_TLS = "cluster-slurm-rest"
+DAEMONS = ("slurmd", REST_TLS, "slurmrestd", "slurmctld", "slurmdbd")
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -45,7 +46,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             (
                 "slurmdbd",
                 "slurmctld",
-                *(["slurmrestd"] if slurm.rest else []),
+                *(["slurmrestd", REST_TLS] if slurm.rest else []),
                 *([MAIL_TIMER] if slurm.mail else []),
             ),
         )
@@ -98,6 +99,7 @@ SLURM = Service(
     members=members,
     frontends=frontends,
     listeners=listeners,
+    certificates=certificates,
     secrets=(
         SecretDeclaration(
             MUNGE_KEY,
@@ -123,7 +125,7 @@ SLURM = Service(
     picture=picture,
     precheck=PRECHECK,
     holdings=holdings,
-    needs=("database", "shares", "load_balancer", "keepalived"),
+    needs=("certificates", "database", "shares", "load_balancer", "keepalived"),
     accounts=lambda topology: [SystemAccount(name, NAME) for name in ("slurm", "munge") if topology.slurm],
     data_folders={str(DUMPS): "the dumps of Slurm's accounting", str(MAIL_QUEUE): "the unsent mail of jobs"},
     not_backed_up={

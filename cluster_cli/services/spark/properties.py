@@ -27,7 +27,7 @@ COMMON: Mapping[str, object] = {
     "spark.network.crypto.authEngineVersion": 2,
     "spark.network.crypto.cipher": "AES/GCM/NoPadding",
     "spark.master.rest.enabled": False,  # it would run anybody's programs without the secret
-    "spark.ui.killEnabled": False,  # the pages have no login
+    "spark.ui.killEnabled": False,  # the pages do not tell their readers apart
     "spark.decommission.enabled": True,
 }
 
@@ -44,6 +44,7 @@ def job_properties(topology: Topology, spark: Spark) -> dict[str, str]:
         "spark.master": "spark://" + ",".join(f"{addresses[n]}:{network.MASTER_PORT}" for n in spark.masters),
         "spark.driver.port": network.DRIVER_PORT,
         "spark.blockManager.port": network.BLOCK_PORT,
+        "spark.ui.enabled": False,  # each account of the node could read it; the history server shows running jobs
         "spark.ui.port": network.DRIVER_PAGE_PORT,
         "spark.port.maxRetries": network.RANGE_SIZE - 1,
         "spark.network.timeout": "60s",  # after which the tasks of a silent executor run elsewhere
@@ -60,6 +61,7 @@ def server_properties(topology: Topology, spark: Spark) -> dict[str, str]:
         "spark.port.maxRetries": 0,
         "spark.ssl.enabled": True,
         "spark.ssl.protocol": "TLSv1.3",
+        "spark.ssl.needClientAuth": True,
         "spark.worker.timeout": SILENT_SECONDS,
         "spark.worker.cleanup.enabled": True,
         "spark.history.fs.logDirectory": f"file://{event_folder(spark)}",

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from cluster_cli.base.keys import hexadecimal_key
 from cluster_cli.contract.declarations import Certificate, RestartableUnit, SecretDeclaration, SystemAccount
+from cluster_cli.contract.kerberos import realm
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.spark.alerts import METRIC, alerts
@@ -14,10 +15,11 @@ from cluster_cli.services.spark.properties import DATA
 from cluster_cli.services.spark.rules import rules
 from cluster_cli.services.spark.status import STATUS
 from cluster_cli.services.spark.stores import stores
-from cluster_cli.services.spark.variables import node_vars, servers_of, shared_vars, unit
+from cluster_cli.services.spark.variables import READER, node_vars, servers_of, shared_vars, unit
 from cluster_cli.topology.model import Topology
 
 METRICS_UNIT, METRICS_FILE = unit("metrics"), "/run/cluster-spark-metrics/spark.prom"
+TOKEN_UNITS = (f"{unit('token')}.timer", unit("token"))
 SECRET = "spark_secret"  # noqa: S105
 
 
@@ -33,14 +35,17 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         (NAME,),
         (*map(unit, servers_of(topology, spark, node)), *([METRICS_UNIT] if reports else [])),
         (METRICS_FILE,) if reports else (),
+        controls=TOKEN_UNITS if realm(topology) and node in spark.workers else (),
         conflicts=("spark-master", "spark-worker", "spark-history-server"),
     )
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
-    """Yield the certificate of a node's pages. Jobs can read a worker's key, so it is not valid for a client."""
+    """Yield the certificate of a node's pages. Jobs can read a worker's key, so root reads them with another."""
     if (spark := topology.spark) and node in (*spark.masters, *spark.workers, *spark.history_nodes):
         yield Certificate(NAME)
+    if spark and node in spark.nodes:
+        yield Certificate(READER, usage="client")
 
 
 def restartable_units(topology: Topology, node: str) -> Iterator[RestartableUnit]:
@@ -104,10 +109,10 @@ SPARK = Service(
     drills=drills,
     status=(STATUS,),
     picture=picture,
-    needs=("certificates", "coordination", "shares"),
+    needs=("certificates", "coordination", "shares", "hadoop"),
     accounts=accounts,
     data_folders={DATA: "the event logs and the executors' logs of Spark"},
     backed_up=(DATA,),
     data_advice={"spark": "To keep its history, copy its event logs to the new directory"},
-    stop_if_removed=(METRICS_UNIT, *map(unit, ("worker", "history", "master"))),
+    stop_if_removed=(METRICS_UNIT, *TOKEN_UNITS, *map(unit, ("worker", "history", "master"))),
 )

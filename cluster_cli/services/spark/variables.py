@@ -5,6 +5,7 @@ from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.coordination import certificate_name
+from cluster_cli.contract.kerberos import realm, realm_vars, service_principal
 from cluster_cli.services.spark.network import NAME
 from cluster_cli.services.spark.properties import event_folder, job_properties, server_properties
 from cluster_cli.topology.addresses import address_texts
@@ -14,6 +15,7 @@ from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.spark import Spark
 
+READER = "spark-pages"  # the certificate with which root reads the pages
 # The SHA-256 of the archive of `pyspark`, for the versions that a lab can fetch.
 LAB_CHECKSUMS = {"4.3.0": "e8c517948eff7088a7aa07449aa8eafa4a15a8d50319de2525a6fd26622476c6"}
 
@@ -59,7 +61,9 @@ def shared_vars(topology: Topology, topology_path: str) -> dict[str, Any]:
         "spark_uid": spark.uid,
         "spark_masters": [addresses[node] for node in spark.masters],
         "spark_certificate": folder(NAME),
+        "spark_reader_certificate": folder(READER),
         "spark_authority": CA_FILE,
+        "spark_kerberos": realm_vars(topology) | {"principal": service_principal(topology, NAME)} if realm(topology) else {},
         "spark_zookeeper_certificate": folder(certificate_name(spark.coordination)) if spark.coordination else "",
         "spark_server_memory": spark.server_memory,
         "spark_worker_cores": spark.worker_cores or 0,

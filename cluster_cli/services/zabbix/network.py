@@ -11,6 +11,7 @@ from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.frontends import Tls
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.servers import ClusterTls
 from cluster_cli.topology.sources import all_node_sources, node_sources
 from cluster_cli.topology.zabbix import WEB_STATUS_PORT
 
@@ -52,7 +53,7 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
         servers = {
             "nodes": server.nodes,
             "port": FRONT_END_PORT,
-            "tls": {"verify": False},
+            "tls": ClusterTls(),
             "server_timeout": "5m",  # as PHP's limit
             "retry_timeouts": False,
             "check": {"interval": "2s", "timeout": "2s", "rise": 1},

@@ -6,9 +6,7 @@ provider: podman # for your own machines: `existing`, with each node's address a
 network:
   subnet: "{net}.0/24"
 
-firewall:
-  enabled: false # only to make the lab faster; without KVM, the firewall needs QEMU's slow emulation
-
+# Without KVM, the firewall makes nodes with their own kernel run in QEMU's slow emulation.
 nodes:
   n[1:2]: {kernel: own, disks: {data: {size: 1g}}} # DRBD is part of the kernel
   q1: {}

@@ -8,6 +8,7 @@ provider: podman # or `docker`; use `existing` for machines that you already hav
 network:
   subnet: "{net}.0/24" # derived from the cluster's name; required for existing machines
   # ipv6_subnet: 2001:db8::/64 # the IPv6 subnet in which clients reach the load balancers; not for labs
+  # trusted: true # nobody else can read or send packets here, so DRBD and iSCSI need no IPsec; default: false
   # gateway: 10.0.0.1 # the router of virtual machines that `cluster` creates; default: the subnet's first address
   # nameservers: [10.0.0.2] # their DNS servers; default: the gateway
 
@@ -18,6 +19,7 @@ network:
 #   compute: {subnet: 10.0.4.0/24} # for MPI
 #   storage: # for DRBD
 #     subnet: 10.0.3.0/24
+#     trusted: true # such as a cable between two nodes
 #     nodes: [db1, db2] # default: in a lab all nodes, otherwise the nodes with an address in this subnet
 
 # How existing machines are reached. A node can override each of these settings under its own `ssh`.
@@ -229,7 +231,8 @@ load_balancers:
       #   sticky_timeout: 5m
     # drain_timeout: 30s # only for lvs: how long to wait for the connections of a server that is drained or removed
     stats: # the load balancer's statistics page and metrics, on each node's own address
-      port: 8404
+      port: 8404 # the health pages
+      tls_port: 18404 # the statistics
       # allow: [10.0.0.0/24, 10.8.0.0/16] # networks that may read them, besides the operators; default: the nodes
     max_connections: 4000 # per node
     client_timeout: 30s
@@ -241,9 +244,11 @@ web:
     nodes: [web1, web2]
     engine: nginx # or `apache`
     port: 80
+    # tls_port: 20080 # for load balancers, if a frontend with `tls` leads here
     health_path: /healthz
     # site: site # directory with your files, relative to this file; default: a page that names the node
     # upstream: http://127.0.0.1:3000 # instead of a site: an application that you install on the same nodes
+    # upstream_tls: {name: app.example.com, authority: ca.pem, verify: true} # for an upstream with https://
     # root: /var/www/shop # instead of a site: a directory that is already on the nodes
     # scale: {min: 2, max: 6, ahead: 8h} # bounds within which `cluster tune --apply` adds and removes servers
     # php: # runs the .php files of `site` or `root`
@@ -299,7 +304,7 @@ caches: # Redis or Valkey: a primary, its replicas, and Sentinels that promote a
       shop: {keys: ["*"], rights: write} # or `read`; or `owner`, which also allows listing and deleting all keys
       # jobs: {commands: [CLIENT LIST]} # further commands that the rights do not include
       # chat: {keys: ["chat:*"], channels: ["rooms.*"]} # Pub/Sub channels; default: those that match `keys`
-  # pages: {engine: memcached, nodes: [web1, web2], tls: true} # independent servers; with `accounts`, clients log in
+  # pages: {engine: memcached, nodes: [web1, web2], login: true, tls: true} # independent servers
 
 shares: # files that several nodes read and write
   uploads:
@@ -451,6 +456,12 @@ coordination: # small stores for locks, leader elections and configuration
 #   datanodes: [worker1, worker2, worker3] # a node's `site` is its rack
 #   clients: [login]
 #   coordination: keeper # a ZooKeeper service with `accounts: {hadoop: {prefixes: [/hadoop/]}}`
+#   kerberos: # on by default
+#     enabled: true
+#     users: [alice] # each gets a password
+#     nodes: [master1, master2] # they serve the realm; default: the JournalNodes
+#     realm: EXAMPLE.COM # instead of `users` and `nodes`: your own realm,
+#     keytab: hadoop_keytab # and the secret with its keytab
 #   yarn:
 #     resourcemanagers: [master1, master2]
 #     nodemanagers: [worker1, worker2, worker3]
@@ -617,7 +628,8 @@ firewall: # every node drops all traffic that this file does not allow
   enabled: true
   # operators: [10.0.0.0/24, 192.0.2.0/28] # where you connect from
   # By default, `operators` is this machine in a lab, and otherwise the management network or the cluster's network.
-  clients: [0.0.0.0/0] # who may use the frontends; default: anyone
+  clients: [0.0.0.0/0] # who may use your frontends; default: anyone
+  # data: [10.0.8.0/24] # who may reach databases, caches and APIs, besides their nodes and the operators
   # open: # ports of your own software
   #   - {port: 9000, protocol: tcp, sources: [10.0.0.0/24], nodes: [web1, web2]}
   #   - {port: 60000-61000, protocol: udp} # a range of ports

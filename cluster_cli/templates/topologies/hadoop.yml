@@ -1,6 +1,5 @@
 # HDFS with two NameNodes, and YARN with two ResourceManagers. The lab fetches Hadoop with Maven (`mvn`).
-# Run `cluster up`, then `cluster ssh login -- hdfs dfs -ls /`, or try `cluster drill hadoop/namenodes/node-killed`.
-# There is no Kerberos: whoever can log in to one of these nodes can act as any user of Hadoop.
+# Run `cluster up`, then `cluster ssh login -- sudo hdfs dfs -ls /`, or try `cluster drill hadoop/namenodes/node-killed`.
 name: {name}
 provider: podman # for your own machines: `existing`, with each node's address, `hadoop.source` and `hadoop.checksum`
 
@@ -31,6 +30,9 @@ hadoop:
   datanodes: ["worker[1:3]"]
   clients: [login]
   coordination: keeper
+  # `cluster secrets show kerberos_user.analyst` prints the password for `hadoop-login analyst`.
+  # A lab lacks Hadoop's native libraries, so it runs MapReduce only with `kerberos: {enabled: false}`.
+  kerberos: {users: [analyst]}
   yarn:
     resourcemanagers: ["master[1:2]"]
     nodemanagers: ["worker[1:3]"]

@@ -6,10 +6,7 @@ provider: podman # or docker
 network:
   subnet: "{net}.0/24" # derived from the cluster's name; you can use any other free subnet
 
-# The directors get a kernel of their own. Without KVM, a firewall makes them run in QEMU's emulation, which is many
-# times slower. Remove this line on real machines.
-firewall: {enabled: false}
-
+# The directors get a kernel of their own. Without KVM, the firewall makes them run in QEMU's slow emulation.
 # Addresses are assigned in this order, so add new nodes at the end.
 nodes:
   lb1: {kernel: own, memory: 512m}

@@ -9,9 +9,7 @@ network:
 networks:
   storage: {subnet: "{net}.128/25"} # the other path
 
-firewall:
-  enabled: false # only to make the lab faster; without KVM, the firewall needs QEMU's slow emulation
-
+# Without KVM, the firewall makes nodes with their own kernel run in QEMU's slow emulation.
 nodes: # they get their own kernel, because iSCSI is part of it
   n[1:2]: {}
   t1:

@@ -19,6 +19,8 @@ base_timezone: ""
 base_locale: ""
 # Units that the node needs. The role stops other units that `cluster` has set up. If the list is empty, no unit is stopped.
 base_units: []
+# Whether the node has the settings of an application. If not, the role deletes those that it finds.
+base_has_applications: false
 # The role has a built-in list of units that it stops if they are not in base_units. These units are added to that list.
 base_removable_units: []
 # The administrator's account, and public keys to add to it. The account has sudo privileges, and Ansible also logs in

@@ -82,6 +82,9 @@ argument_specs:
       base_locale:
         type: str
         description: Default locale, such as C.UTF-8. If empty, the node keeps its own.
+      base_has_applications:
+        type: bool
+        description: Whether the node has the settings of an application. If not, the role deletes those that it finds.
       base_units:
         type: list
         elements: str

@@ -7,6 +7,11 @@
     names: "{{ (__base_state.stdout | from_json).leftovers }}"
   when: (__base_state.stdout | from_json).leftovers | length > 0
 
+- name: Delete the passwords of applications that have left this node
+  cluster.core.managed_files:
+    files: "{{ (__base_state.stdout | from_json).application_files }}"
+  when: (__base_state.stdout | from_json).application_files | length > 0
+
 - name: Use a bundle
   ansible.builtin.import_tasks: bundle.yml
   when: base_bundle or (__base_state.stdout | from_json).bundle

@@ -18,6 +18,7 @@ __base_request:
   locale_file: "{{ lookup('cluster.core.platform', 'locale_file') }}"
   admin_group: "{{ lookup('cluster.core.platform', 'admin_group') }}"
   units: "{{ base_units }}"
+  has_applications: "{{ base_has_applications }}"
   removable_units: "{{ base_removable_units }}"
   admin_user: "{{ base_admin_user }}"
   admin_keys: "{{ base_admin_keys }}"

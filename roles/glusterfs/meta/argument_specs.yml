@@ -3,6 +3,10 @@ argument_specs:
   main:
     short_description: Replicate shared files with GlusterFS
     options:
+      glusterfs_management_tls:
+        type: list
+        elements: str
+        description: The directory of the certificate and the file of the CA for connections to port 24007. Empty for no TLS.
       glusterfs_address:
         type: str
         description: Address at which the other nodes of the pool reach this node.

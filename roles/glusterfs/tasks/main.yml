@@ -5,6 +5,12 @@
 - name: Configure
   ansible.builtin.import_tasks: configure.yml
 
+- name: Turn TLS for the management of GlusterFS on or off
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'glusterfs.management') }}"
+    arguments: "{{ ['look' if ansible_check_mode else 'apply'] + glusterfs_management_tls }}"
+    output_as_report: true
+
 - name: Repair a node that the others reject
   ansible.builtin.import_tasks: definitions.yml
 

@@ -14,6 +14,7 @@ hadoop_racks: {}
 hadoop_directories: [/var/lib/cluster-hadoop/blocks]
 hadoop_namenode_megabytes: 2048
 hadoop_server_megabytes: 1024
+hadoop_kerberos: {}
 hadoop_server_files: {}
 hadoop_client_files: {}
 hadoop_zookeeper_certificate: /etc/cluster/certificates/zookeeper

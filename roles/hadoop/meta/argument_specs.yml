@@ -21,6 +21,12 @@ argument_specs:
       hadoop_directories: {type: list, elements: str, description: Directories in which a DataNode stores blocks.}
       hadoop_namenode_megabytes: {type: int, description: Java heap of a NameNode.}
       hadoop_server_megabytes: {type: int, description: Java heap of each other server.}
+      hadoop_kerberos:
+        type: dict
+        description: >-
+          Empty without Kerberos. Otherwise the C(realm), its C(config) file, the C(secret) with the user's keytab, the addresses of the
+          cluster's C(kdcs), the principals of each account (C(keys)), the names of the servers by address (C(hosts)), the directory
+          with the C(certificate), whether YARN C(separates_jobs), and the C(users).
       hadoop_server_files: {type: dict, description: 'The properties of the servers, by file, such as C(hdfs-site).'}
       hadoop_client_files: {type: dict, description: The same for commands and jobs.}
       hadoop_zookeeper_certificate: {type: str, description: Directory with the certificate for ZooKeeper.}

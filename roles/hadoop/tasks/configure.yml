@@ -37,8 +37,26 @@
   register: __hadoop_move
   when: "'datanode' in hadoop_servers"
 
+- name: Stop all servers if their realm changes
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'hadoop.preparation') }}"
+    arguments: [stop, "{{ hadoop_kerberos.realm | default('') }}", "{{ __hadoop_mode }}"]
+    output_as_report: true
+  when: hadoop_servers | length > 0
+
 - name: Write the configuration, the units and the programs
   cluster.core.managed_files:
     files: >-
       {{ (lookup('cluster.core.template', 'files.json.j2') | from_json) + (__hadoop_reporter_units if __hadoop_reports else [])
          + lookup('cluster.core.program', 'hadoop.main', path=__hadoop_program) }}
+
+- name: Give Java the certificates of the CA
+  cluster.core.run_program:
+    source: "{{ lookup('cluster.core.program', 'hadoop.preparation') }}"
+    arguments: [trust, "{{ hadoop_authority }}", "{{ __hadoop_mode }}"]
+    output_as_report: true
+  when: hadoop_kerberos | length > 0
+
+- name: Let jobs run under their owners' accounts
+  ansible.builtin.include_tasks: executor.yml
+  when: __hadoop_separates_jobs and 'nodemanager' in hadoop_servers and not ansible_check_mode

@@ -1,7 +1,7 @@
 ---
 - name: Install Java
   cluster.core.packages:
-    name: "{{ lookup('cluster.core.platform', 'packages', 'hadoop') }}"
+    name: "{{ lookup('cluster.core.platform', 'packages', 'hadoop', *(['hadoop/kerberos'] if hadoop_kerberos else [])) }}"
 
 - name: Look for Hadoop and its data
   cluster.core.run_program:

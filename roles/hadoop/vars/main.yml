@@ -26,8 +26,17 @@ __hadoop_settings:
   drained: "{{ hadoop_drained }}"
   decommissioned: "{{ hadoop_decommissioned }}"
   namenode_megabytes: "{{ hadoop_namenode_megabytes }}"
+  kerberos: >-
+    {{ {'realm': hadoop_kerberos.realm, 'config': hadoop_kerberos.config, 'hosts': hadoop_kerberos.hosts, 'authority': hadoop_authority,
+        'principal': hadoop_kerberos['keys'].root[0], 'keytab': __hadoop_folder ~ '/root.keytab'} if hadoop_kerberos else {} }}
 
-__hadoop_hdfs_files: ["{{ __hadoop_java }}", "{{ __hadoop_folder }}/core-site.xml", "{{ __hadoop_folder }}/hdfs-site.xml"]
+__hadoop_mode: "{{ 'look' if ansible_check_mode else 'apply' }}"
+__hadoop_separates_jobs: "{{ hadoop_kerberos.separates_jobs | default(false) }}"
+
+__hadoop_hdfs_files: >-
+  {{ [__hadoop_java, __hadoop_folder ~ '/core-site.xml', __hadoop_folder ~ '/hdfs-site.xml']
+     + ([hadoop_kerberos.certificate, hadoop_authority, hadoop_kerberos.config]
+        + hadoop_kerberos['keys'] | map('regex_replace', '(.+)', __hadoop_folder ~ '/\1.keytab') | list if hadoop_kerberos else []) }}
 __hadoop_yarn_files: "{{ __hadoop_hdfs_files + [__hadoop_folder ~ '/yarn-site.xml', __hadoop_folder ~ '/capacity-scheduler.xml'] }}"
 __hadoop_zookeeper_files: ["{{ hadoop_zookeeper_certificate }}", "{{ hadoop_authority }}", "{{ __hadoop_folder }}/zookeeper-login"]
 __hadoop_namenode_files: >-

@@ -234,6 +234,9 @@ argument_specs:
                 type: str
                 required: true
                 description: Name of the server.
+              tls_name:
+                type: str
+                description: Name that the certificate of this server must have.
               tls_port:
                 type: int
                 description: Port that is used instead of `port`, for a server that speaks TLS on another one.

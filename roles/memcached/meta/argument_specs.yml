@@ -12,6 +12,9 @@ argument_specs:
       memcached_port:
         type: int
         description: Port to listen on.
+      memcached_admin_port:
+        type: int
+        description: Port on 127.0.0.1 for reloading the certificate; 0 for none. It has no login, so the firewall must guard it.
       memcached_memory_megabytes:
         type: int
         description: Maximum size of the data, in MiB. The least recently used keys are evicted first.

@@ -2,9 +2,8 @@
 - name: Run Memcached
   cluster.core.service_config:
     service: memcached
-    config: "{{ [__memcached_settings] + ([] if memcached_accounts else __memcached_certificates) }}"
-    # If there are accounts (SASL), a running server cannot reload its certificate, so a renewal needs a restart.
-    restart_config: "{{ [__memcached_drop_in] + (__memcached_certificates if memcached_accounts else []) }}"
+    config: "{{ [__memcached_settings] + (__memcached_certificates if __memcached_reloads else []) }}"
+    restart_config: "{{ [__memcached_drop_in] + ([] if __memcached_reloads else __memcached_certificates) }}"
     helpers: ["{{ __memcached_restart }}"]
     healthy: "{{ __memcached_run }} check"
 

@@ -4,6 +4,8 @@ __memcached_settings: "{{ __memcached_folder }}/node.json"
 __memcached_program: /usr/local/lib/cluster/memcached
 __memcached_run: /usr/bin/python3 -IB {{ __memcached_program }}
 __memcached_certificates: "{{ [memcached_certificate] if memcached_certificate else [] }}"
+# Only the text protocol can reload a certificate, and a port with accounts (SASL) lacks it.
+__memcached_reloads: "{{ memcached_admin_port > 0 or not memcached_accounts }}"
 __memcached_sasl_option: " --enable-sasl"
 __memcached_tls_options: " --enable-ssl -o ssl_chain_cert={{ memcached_certificate }}/cert.pem,ssl_key={{ memcached_certificate }}/key.pem"
 __memcached_drop_in: /etc/systemd/system/memcached.service.d/50-cluster.conf

@@ -3,6 +3,10 @@ argument_specs:
   main:
     short_description: Mount GlusterFS shares
     options:
+      share_mounts_management_tls:
+        type: list
+        elements: str
+        description: The directory of the certificate and the file of the CA for connections to port 24007. Empty for no TLS.
       share_mounts_list:
         type: list
         elements: dict

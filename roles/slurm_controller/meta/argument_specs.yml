@@ -12,6 +12,7 @@ argument_specs:
       slurm_controller_nodes: {type: list, elements: str, required: true, description: The compute nodes. Others are deleted.}
       slurm_controller_is_first: {type: bool, description: Whether this node is the first of them.}
       slurm_controller_rest: {type: str, description: Address and port of the REST API; empty for none.}
+      slurm_controller_certificate: {type: str, description: Directory with the combined.pem of the REST API.}
       slurm_controller_mail:
         type: dict
         description: The sender, server, port, user and tls for the mail of jobs, and the name of the secret in password.

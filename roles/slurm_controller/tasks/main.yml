@@ -41,11 +41,20 @@
     service: slurmrestd
     restart_config: [/etc/slurm/slurm.conf, /etc/systemd/system/slurmrestd.service.d]
     reload: false
+    healthy: bash -c 'true </dev/tcp/127.0.0.1/{{ slurm_controller_rest.rpartition(":")[2] }}'
+    timeout: 60
+  when: slurm_controller_rest | length > 0
+
+- name: Serve the REST API over TLS
+  cluster.core.service_config:
+    service: cluster-slurm-rest
+    restart_config: "{{ __slurm_controller_tls_files + [slurm_controller_certificate] }}"
+    reload: false
     healthy: bash -c 'true </dev/tcp/{{ slurm_controller_rest | replace(":", "/") }}'
     timeout: 60
   when: slurm_controller_rest | length > 0
 
-- name: Remove former compute nodes
+- name: Remove former compute nodes, and the jobs of former users
   ansible.builtin.command:
     cmd: "{{ __slurm_controller_command }} keep {{ slurm_controller_nodes | join(' ') }}"
   register: __slurm_controller_removed

@@ -1,6 +1,8 @@
 ---
 __slurm_controller_command: /usr/bin/python3 -IB /usr/local/lib/cluster/slurm
 __slurm_controller_token_key: /etc/slurm/token.key
+__slurm_controller_token_files: ["{{ __slurm_controller_token_key }}", /etc/slurm/former-users]
+__slurm_controller_tls_files: [/etc/slurm/rest-tls.conf, /etc/systemd/system/cluster-slurm-rest.service]
 __slurm_controller_mail_state: "{{ 'present' if slurm_controller_mail else 'absent' }}"
 __slurm_controller_mail_password: >-
   {{ lookup('cluster.core.secret', slurm_controller_mail.password) | trim if slurm_controller_mail.password | default('') else '' }}
@@ -25,6 +27,12 @@ __slurm_controller_files:
     content: "{{ lookup('cluster.core.template', 'slurmctld.service.j2') }}"
   - path: /etc/systemd/system/slurmrestd.service.d/50-cluster.conf
     content: "{{ lookup('cluster.core.template', 'slurmrestd.service.j2') }}"
+    state: "{{ 'present' if slurm_controller_rest else 'absent' }}"
+  - path: "{{ __slurm_controller_tls_files[0] }}"
+    content: "{{ lookup('cluster.core.template', 'rest-tls.conf.j2') }}"
+    state: "{{ 'present' if slurm_controller_rest else 'absent' }}"
+  - path: "{{ __slurm_controller_tls_files[1] }}"
+    content: "{{ lookup('cluster.core.template', 'rest-tls.service.j2') }}"
     state: "{{ 'present' if slurm_controller_rest else 'absent' }}"
   - path: /usr/local/lib/cluster/slurm-mail
     content: "#!/bin/sh\n# Written by cluster.\nexec {{ __slurm_controller_command }} mail \"$@\"\n"

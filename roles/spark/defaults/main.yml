@@ -10,6 +10,8 @@ spark_masters: []
 spark_worker_addresses: {}
 spark_event_folder: ''
 spark_certificate: /etc/cluster/certificates/spark
+spark_reader_certificate: /etc/cluster/certificates/spark-pages
+spark_kerberos: {}
 spark_authority: /etc/cluster/certificates/ca.pem
 spark_zookeeper_certificate: ''
 spark_server_memory: 1g

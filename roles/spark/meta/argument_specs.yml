@@ -14,6 +14,10 @@ argument_specs:
       spark_worker_addresses: {type: dict, description: 'On a master, the addresses of the workers that should be alive, by name.'}
       spark_event_folder: {type: str, description: Directory for event logs; empty if this node needs none.}
       spark_certificate: {type: path, description: Directory with the certificate and key of the pages.}
+      spark_reader_certificate: {type: path, description: Directory with the client certificate with which root reads the pages.}
+      spark_kerberos:
+        type: dict
+        description: If HDFS uses Kerberos, the C(principal) of jobs, the C(realm), its C(config) file, and the user's C(secret).
       spark_authority: {type: path, description: CA certificate that signed the certificates of all nodes.}
       spark_zookeeper_certificate: {type: str, description: Directory with a master's combined.pem for ZooKeeper; empty without ZooKeeper.}
       spark_server_memory: {type: str, description: Java heap of each server.}

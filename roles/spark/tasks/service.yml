@@ -11,6 +11,16 @@
     in_use: "{{ __spark_command }} active"
   when: "'master' in spark_servers"
 
+- name: Keep a token of HDFS for the executors
+  cluster.core.service_config:
+    service: cluster-spark-token.timer
+    restart_config: [/etc/systemd/system/cluster-spark-token.timer, /etc/systemd/system/cluster-spark-token.service]
+    reload: false
+    healthy: test {{ __spark_token }} -nt /etc/systemd/system/cluster-spark-token.service
+    timeout: "{{ __spark_start_seconds }}"
+    canary: true
+  when: __spark_needs_token
+
 - name: Run the worker
   cluster.core.service_config:
     service: cluster-spark-worker

@@ -14,6 +14,7 @@ __spark_settings:
   home: "{{ __spark_home }}"
   address: "{{ spark_address }}"
   authority: "{{ spark_authority }}"
+  certificate: "{{ spark_reader_certificate }}"
   servers: "{{ spark_servers }}"
   masters: "{{ spark_masters }}"
   workers: "{{ spark_worker_addresses }}"
@@ -24,3 +25,8 @@ __spark_server_files:
   - "{{ __spark_folder }}/spark-env.sh"
   - "{{ __spark_folder }}/log4j2.properties"
   - "{{ spark_certificate }}"
+  - "{{ spark_authority }}"
+
+__spark_keytab: "{{ __spark_folder }}/spark.keytab"
+__spark_token: /var/lib/cluster-spark/token/hdfs
+__spark_needs_token: "{{ spark_kerberos | length > 0 and 'worker' in spark_servers }}"

@@ -19,6 +19,8 @@ COLLECT = {
 def test_servers_run_confined_and_start_at_boot(node, observed):
     for server in node.vars["hadoop_servers"]:
         assert observed[server].stdout.split() == ["active", "enabled"], server
+        if server == "nodemanager" and node.vars["hadoop_kerberos"].get("separates_jobs"):
+            continue  # it starts jobs through a program that becomes root
         sandbox.check_exposure(observed[f"{server} sandbox"], 3.5 if server == "nodemanager" else 2.5)
 
 

@@ -9,9 +9,10 @@ from cluster_cli.nodes.collect import Program
 
 # Prints the status codes of a request with a token, and of one without.
 ASK_API = """
-import http.client, subprocess, sys
+import http.client, ssl, subprocess, sys
 def status(headers):
-    connection = http.client.HTTPConnection(sys.argv[1], timeout=30)
+    context = ssl.create_default_context(cafile="/etc/cluster/certificates/ca.pem")
+    connection = http.client.HTTPSConnection(sys.argv[1], timeout=30, context=context)
     connection.request("GET", "/slurm/v0.0.42/partitions", headers=headers)
     return connection.getresponse().status
 token = subprocess.check_output(["scontrol", "token", "lifespan=60"], text=True).strip().partition("=")[2]

@@ -4,6 +4,7 @@ import hashlib
 import secrets
 from collections.abc import Iterator
 from functools import partial
+from itertools import permutations
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.alerts import Alert, urgent_seconds
@@ -15,6 +16,7 @@ from cluster_cli.contract.members import Members, fixed_size_hint
 from cluster_cli.contract.picture import Line, node_line
 from cluster_cli.contract.precheck import NodeOutputs
 from cluster_cli.contract.service import Cluster, Role
+from cluster_cli.contract.tunnels import Tunnel
 from cluster_cli.services.pacemaker.drbd.resources import resources, users
 from cluster_cli.services.pacemaker.drbd.status import PROGRAM, STATUS
 from cluster_cli.topology.addresses import traffic_addresses
@@ -103,6 +105,12 @@ def listeners(topology: Topology) -> Iterator[Listener]:
         for node in resource.nodes:
             sources = node_sources(topology, tuple({*resource.nodes} - {node}), "storage")
             yield Listener(("pacemaker", "drbd", name, "minor"), node, resource.port, f"DRBD {name}", "", sources)
+
+
+def tunnels(topology: Topology) -> Iterator[Tunnel]:
+    """Yield the replication of each resource. Either node may connect to the other."""
+    for resource in resources(topology).values():
+        yield from (Tunnel(node, resource.port, other, "storage") for node, other in permutations(resource.nodes, 2))
 
 
 def is_ready(name: str, document: Document, node: str) -> bool:
