@@ -38,7 +38,7 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
     """Finish one example before the next. Its steps stay in the order in which they are written."""
-    own = [item for item in items if item.path.parent == Path(__file__).parent]
+    own = [item for item in items if item.path.is_relative_to(Path(__file__).parent)]
     others = [item for item in items if item not in own]
     items[:] = [*others, *sorted(own, key=lambda item: item.callspec.params["subject"].example.name)]
 

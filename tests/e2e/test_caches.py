@@ -48,9 +48,9 @@ caches:
 backup: {{nodes: [bak1]}}
 """
 MEMCACHED = """\
-  pages: {engine: memcached, nodes: [c1], memory: 64m, tls: true}
+  pages: {engine: memcached, nodes: [c1], memory: 64m, login: false}
   parts: {engine: memcached, nodes: [c2], memory: 64m, tls: true, accounts: {shop: {}}}
-  plain: {engine: memcached, nodes: [c3], memory: 64m}
+  plain: {engine: memcached, nodes: [c3], memory: 64m, login: false, tls: false}
 """
 # Evaluates an expression with a Memcached client on the server's node. It prints the value or the error.
 MEMCACHED_CLIENT = """

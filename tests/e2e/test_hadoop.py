@@ -23,7 +23,7 @@ from .support.drills import assert_drills_passed, drill
 pytestmark = only_in_drills
 
 SECONDS, WRITER = 900, Path(__file__).parent / "support/SyncedWriter.java"
-HDFS = "/usr/local/bin/hdfs"
+HDFS, KERBEROS = "/usr/local/bin/hdfs", ("  kerberos: {enabled: false}\n", "  kerberos: {users: [analyst]}\n")
 WORDS = [f"word{number * number % 97}" for number in range(5000)]
 WORD_COUNT = {  # Hadoop has the mapper and the reducer, so the job needs no jar
     "mapred.mapper.new-api": "true",
@@ -44,9 +44,9 @@ words.groupBy("col").count().write.mode("overwrite").csv("hdfs:///tmp/by-spark",
 
 
 def topology() -> str:
-    """Return the template, with objectives for drills."""
+    """Return the template, with objectives for drills. It lacks Kerberos at first, for the word count."""
     text = re.sub("subnet: .*", "subnet: 10.89.15.0/24", templates.render_template("hadoop", "e2e-hadoop"))
-    return text + "slo: {outage: 5m, failed_requests: 100, lost_writes: 0}\n"
+    return text.replace(*KERBEROS[::-1]) + "slo: {outage: 5m, failed_requests: 100, lost_writes: 0}\n"
 
 
 @pytest.fixture(scope="module")
@@ -90,6 +90,15 @@ def test_a_word_count_gives_the_known_result_although_the_resourcemanager_is_los
     wait_for(f"the job to end without the ResourceManager of {lost}", has_ended, SECONDS, every=10)
     counts = dict(line.split() for line in hdfs(hadoop, "dfs -cat '/tmp/counts/part-*'").splitlines())
     assert counts == {word: str(number) for word, number in Counter(WORDS).items()}
+
+
+def test_it_gets_kerberos_with_consent_and_keeps_its_files_and_owners(hadoop: Stack) -> None:
+    hadoop.on("login", f"echo old | HADOOP_USER_NAME=analyst {HDFS} dfs -put - /tmp/old", SECONDS)
+    path = hadoop.folder / "topology.yml"
+    path.write_text(path.read_text().replace(*KERBEROS))
+    assert "--accept-loss hadoop.kerberos" in cluster("up", hadoop.folder, "--yes", timeout=SECONDS).err
+    run(hadoop, "up", "--accept-loss", "hadoop.kerberos")
+    assert (hdfs(hadoop, "dfs -cat /tmp/old"), hdfs(hadoop, "dfs -stat %u /tmp/old")) == ("old\n", "analyst\n")
 
 
 def test_no_synced_byte_is_lost_with_the_active_namenode_and_a_datanode(hadoop: Stack) -> None:

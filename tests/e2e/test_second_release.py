@@ -94,7 +94,7 @@ def test_a_lab_is_taken_over_while_clients_write(old, release, tmp_path):
         old.settle(180)  # the new program finds no fault in what the old one made
         assert (plan := cluster("plan", folder, timeout=900)).code == 3, plan  # changes are pending
         with Load(ADDRESS, pause=0.2) as load:
-            upgraded = run(folder, "up")
+            upgraded = run(folder, "up --accept-loss shares --accept-loss caches.pages")
         keys.wait_for_writes(50)
     old.on("lb1", "systemctl stop writer")
     files = old.on("lb1", "cat /var/tmp/written")

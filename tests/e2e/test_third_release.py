@@ -99,7 +99,7 @@ def test_up_loses_no_write(old, release, stored, rows, before):
         before["rows"] = set(rows.acknowledged)
         wait_for("a backup", lambda: cluster("backup", "run", "-C", old.folder, program=release).code == 0, 300)
         before["moment"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 2))
-        run(old.folder, "up")
+        run(old.folder, "up --accept-loss shares")
         keys.wait_for_writes(50)
     old.on("lb1", "systemctl stop writer")
     assert len(rows.acknowledged) > len(before["rows"])

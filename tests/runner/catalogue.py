@@ -17,6 +17,7 @@ from tests.runner.group import Group, When
 
 CORE = ("conformance/web", "conformance/database")
 EDITS, EDIT_STEP = "tests/conformance/edits", "test_an_edit_loses_nothing_without_a_question"
+STEPS, ACCESS = "tests/conformance/test_steps.py", "tests/conformance/access"
 STEPS_BEFORE_EDITS = ("test_it_is_set_up_and_verified", "test_each_node_has_the_data_that_is_written")
 SHARED_LABS = {  # the end-to-end modules that share a lab, by the name of their group
     "first": ("up", "faults"),
@@ -70,11 +71,12 @@ def checks() -> Iterator[Group]:
 
 
 def conformance() -> Iterator[Group]:
-    """Yield a group for each example of the conformance suite, and another for its edits, to keep both short."""
+    """Yield a group for each example of the conformance suite, and others for its access and its edits."""
     suite = relative(sorted(ROOT.glob("tests/conformance/*.py")))
+    access = relative(sorted(ROOT.glob(f"{ACCESS}/*.py")))
     for example in examples().values():
         name, services = f"conformance/{example.name}", [service.name for service in example.services]
-        argv = (*PYTEST, "tests/conformance", "--example", example.name, "-k")
+        argv = (*PYTEST, STEPS, "--example", example.name, "-k")
         group = Group(
             name,
             When.CORE if name in CORE else When.CHANGED,
@@ -83,8 +85,17 @@ def conformance() -> Iterator[Group]:
             (*suite, *relative([example.path]), *services, *example.roles, *declared_owners().get(name, ())),
             tuple(file for file in suite if "/test_" in file),
             needs=tuple(NEEDS.findall(example.path.read_text())),
+            is_heavy="\n# Heavy: " in example.path.read_text(),
         )
         yield group
+        yield replace(
+            group,
+            name=f"access/{example.name}",
+            when=When.CHANGED,
+            argv=(*PYTEST, ACCESS, "--example", example.name),
+            owns=(*group.owns, *access),
+            tests=tuple(file for file in access if "/test_" in file),
+        )
         if edited := [service for service in services if example.name in edits_by_example(service)]:
             yield replace(
                 group,

@@ -64,6 +64,7 @@ e2e/fleet: [cluster_cli/operations/fleet/*, cluster_cli/commands/*fleet.py, clus
 e2e/former_accounts: [caches, redis, cluster_node/database/*, former_accounts, PLUGINS/modules/*_accounts.py]
 e2e/full_template: [cluster_cli/templates/topologies/full.yml]
 e2e/hadoop: [hadoop]
+e2e/ipsec: [ipsec, cluster_cli/contract/tunnels.py]
 e2e/hadoop_data: [hadoop]
 e2e/host_systems: [ssh_trust, access, login_files, audit, selinux, roles/logs/*launcher*]
 e2e/identity: [identity, cluster_cli/*/identity.py, cluster_node/sent/identity.py, cluster_cli/nodes/lock/*]
@@ -107,6 +108,7 @@ e2e/runners: [cluster_cli/*/runners*, cluster_cli/commands/on_runner.py, cluster
 e2e/san: [san, san_target, mounts, cluster_cli/*/pacemaker/fenc*]
 e2e/second_release: *takeover
 e2e/third_release: *takeover
+e2e/access_takeover: [cluster_cli/operations/existing/clients.py, cluster_node/glusterfs/management.py]
 e2e/server_systems: [cluster_cli/platforms/*, tests/server_files.py]
 e2e/share_sites: [shares, cluster_node/sites/shares/*]
 e2e/share_releases: [glusterfs]

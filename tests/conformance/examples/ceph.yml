@@ -25,7 +25,7 @@ ceph:
   s3:
     nodes: [n1, n3]
     through: edge
-    accounts: {shop: {buckets: [pictures]}}
+    accounts: {shop: {buckets: [pictures]}, leaver: {buckets: [drafts]}}
 
 shares:
   files: {engine: cephfs, mount: {path: /srv/files, nodes: [n4]}}

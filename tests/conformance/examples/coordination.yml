@@ -10,12 +10,12 @@ nodes:
 coordination:
   locks:
     nodes: [n1, n2, n3]
-    accounts: {shop: {prefixes: [/shop/]}}
+    accounts: {shop: {prefixes: [/shop/]}, leaver: {prefixes: [/leaver/]}}
   flags:
     engine: zookeeper
     nodes: [n1, n2, n3]
     memory: 256m
-    accounts: {shop: {prefixes: [/shop/]}}
+    accounts: {shop: {prefixes: [/shop/]}, leaver: {prefixes: [/leaver/]}}
 
 backup: {nodes: [n4]}
 monitoring: {nodes: [n4], interval: 5s}

@@ -17,7 +17,7 @@ load_balancers:
     nodes: [n1, n2]
     vrrp: {advert_interval: 500ms}
     virtual_ips: [{address: 10.89.231.100, prefer: n1}]
-    frontends: {shop: {bind: 80, backend: shop}}
+    frontends: {shop: {bind: 80, backend: shop}, secure: {bind: 443, backend: shop, tls: {}}}
     backends: {shop: {nodes: [n1, n3], port: 8080}}
 
 web:

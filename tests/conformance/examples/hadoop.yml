@@ -2,6 +2,7 @@
 # Services: hadoop
 # Software: Hadoop's jars from Maven Central
 # Needs: mvn
+# Heavy: sixteen servers in Java
 name: c-hadoop
 provider: podman
 lab: {release: trixie}
@@ -22,6 +23,7 @@ hadoop:
   journalnodes: [n1, n2, n3]
   datanodes: [n1, n3, n4]
   coordination: keeper
+  kerberos: {users: [alice, leaver]}
   yarn: {resourcemanagers: [n1, n2], nodemanagers: [n4], memory: 2g}
   replication: 2
   namenode_memory: 256m

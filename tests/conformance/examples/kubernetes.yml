@@ -2,6 +2,7 @@
 # Services: kubernetes
 # Software: Kubernetes from conda-forge, in images that the lab builds
 # Needs: micromamba
+# Heavy: three control planes
 name: c-kubernetes
 provider: podman
 lab: {release: trixie}

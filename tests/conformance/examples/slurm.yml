@@ -1,6 +1,7 @@
 # Two controllers, and two compute nodes, one of which is also the login node.
 # Services: slurm
 # Needs: podman
+# Heavy: a database, a share and Slurm
 name: c-slurm
 provider: podman
 lab: {release: trixie}
@@ -34,7 +35,7 @@ slurm:
   home: files
   accounting: {database: main}
   rest: {through: edge}
-  users: {researcher: {uid: 20001}}
+  users: {researcher: {uid: 20001}, leaver: {uid: 20002}}
   node_timeout: 20s
 
 monitoring: {nodes: [n2, n3], interval: 5s}

@@ -2,6 +2,7 @@
 # Services: spark
 # Software: Spark from the archive of pyspark
 # Needs: pip
+# Heavy: eight servers in Java
 name: c-spark
 provider: podman
 lab: {release: trixie}
