@@ -7,7 +7,14 @@ from cluster_cli.contract.declarations import Listener
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
-from cluster_cli.topology.sources import any_address, balancers_using, host_and_port, is_loopback, node_sources, nodes_by_name
+from cluster_cli.topology.sources import (
+    any_address,
+    balancers_using,
+    host_and_port,
+    is_loopback,
+    node_sources,
+    nodes_by_name,
+)
 from cluster_cli.topology.walks import backends
 
 

@@ -17,7 +17,11 @@ def peers(cluster: Cluster, node: str) -> list[dict[str, Any]]:
     for tunnel in cluster.tunnels(node):
         addresses, serves = address_texts(cluster.topology, tunnel.network), tunnel.server == node
         peer = tunnel.client if serves else tunnel.server
-        ends = {"name": identity(cluster.topology, peer), "address": addresses[peer], "own_address": addresses[node]}
+        ends = {
+            "name": identity(cluster.topology, peer),
+            "address": addresses[peer],
+            "own_address": addresses[node],
+        }
         row = rows.setdefault(addresses[peer], {**ends, "ports": [], "own_ports": []})
         key = "own_ports" if serves else "ports"
         row[key] = sorted({*row[key], tunnel.port})
@@ -33,7 +37,14 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             "ipsec_certificate": folder(CERTIFICATE),
             "ipsec_authority": CA_FILE,
         }
-        yield Role("ipsec", variables, ("ipsec",), UNITS, disables=("strongswan",), conflicts=("ipsec", "strongswan-starter"))
+        yield Role(
+            "ipsec",
+            variables,
+            ("ipsec",),
+            UNITS,
+            disables=("strongswan",),
+            conflicts=("ipsec", "strongswan-starter"),
+        )
 
 
 IPSEC = Service(

@@ -106,7 +106,9 @@ class Cache(Model):
         default={},
         description="Accounts of applications, by name. Default for memcached: the account `app`.",
     )
-    login: bool = Field(default=True, description="Whether memcached demands a login. The other engines always do.")
+    login: bool = Field(
+        default=True, description="Whether memcached demands a login. The other engines always do."
+    )
     tls: bool = Field(default=True, description="Whether memcached uses TLS. The other engines always do.")
 
     @property

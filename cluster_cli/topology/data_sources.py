@@ -41,8 +41,14 @@ def data_sources(topology: Topology, path: FieldPath, nodes: tuple[str, ...] = (
     if (users := using_nodes(topology, path)) is None:
         users = () if named_clients(topology) else tuple(topology.nodes)
     names = (*users, *own_users(topology, path), *nodes)
-    own = (*node_sources(topology, names), *node_sources(topology, names, "service"), *ipv6_sources(topology, names))
-    return tuple(dict.fromkeys((*(topology.firewall.data or named_clients(topology)), *operator_sources(topology), *own)))
+    own = (
+        *node_sources(topology, names),
+        *node_sources(topology, names, "service"),
+        *ipv6_sources(topology, names),
+    )
+    return tuple(
+        dict.fromkeys((*(topology.firewall.data or named_clients(topology)), *operator_sources(topology), *own))
+    )
 
 
 def cache_sources(topology: Topology, name: str) -> Sources:

@@ -75,14 +75,15 @@ class HadoopKerberos(Model):
         description="Whether Hadoop uses Kerberos. Without it, each account of its nodes can act as any user.",
     )
     users: tuple[UserName, ...] = Field(
-        default=(), description="Users of the cluster's realm. Each gets a password, in the secret `kerberos_user.NAME`."
+        default=(),
+        description="Users of the cluster's realm. Each gets a password, in the secret `kerberos_user.NAME`.",
     )
     nodes: NodeList | None = Field(
         default=None, description="Two or more nodes that serve the cluster's realm. Default: `journalnodes`."
     )
     realm: Realm | None = Field(
         default=None,
-        description="Your own realm, which `/etc/krb5.conf` of the nodes must know. Default: `cluster` sets one up.",
+        description="Your own realm, which the nodes' `/etc/krb5.conf` must know. Default: `cluster` sets one up.",
     )
     keytab: SecretName | None = Field(
         default=None, description="Name of the secret with the keytab of your own realm, in base64."

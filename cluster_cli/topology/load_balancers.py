@@ -102,7 +102,8 @@ class Stats(Model):
         "from the node itself.",
     )
     tls_port: Port = Field(
-        default=18404, description="Port of the statistics page, over HTTPS. Each node serves it on its own address."
+        default=18404,
+        description="Port of the statistics page, over HTTPS. Each node serves it on its own address.",
     )
     allow: tuple[AnySubnet, ...] = Field(
         default=(),

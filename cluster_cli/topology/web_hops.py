@@ -37,7 +37,7 @@ def is_encrypted(topology: Topology, balancer: LoadBalancer, name: str, backend:
 
 @cached_per_topology
 def encrypting_balancers(topology: Topology) -> Mapping[NodePort, tuple[str, ...]]:
-    """Map the node and plain port of each web server to the nodes that connect to it with TLS, if there are any."""
+    """Map the node and plain port of each web server to the nodes that connect to it with TLS, if any do."""
     users: dict[NodePort, tuple[str, ...]] = {}
     for path, balancer, backend in backends(topology):
         for server in backend.node_ports if is_encrypted(topology, balancer, str(path[-1]), backend) else ():

@@ -1,7 +1,7 @@
 """Keep the contents of each share in a RADOS namespace of its own, so that a node's key opens only its shares.
 
-See "CephFS Client Capabilities" and "File layouts" in Ceph's manual. A file keeps the namespace that it was created
-in, so a share is isolated only when it has no file from before it got one.
+See "CephFS Client Capabilities" and "File layouts" in Ceph's manual. A file keeps the namespace that it was
+created in, so a share is isolated only when it has no file from before it got one.
 """
 
 import json
@@ -38,7 +38,9 @@ def isolate(shares: Collection[str], changes: Changes) -> None:
                 has_namespace = files.getxattr(top, "ceph.dir.layout.pool_namespace") == wanted
             except cephfs.NoData:
                 has_namespace = False
-            changes.actions += [] if has_namespace else [f"put the new files of the share {name} into its namespace"]
+            changes.actions += (
+                [] if has_namespace else [f"put the new files of the share {name} into its namespace"]
+            )
             if not has_namespace and not changes.dry:
                 files.setxattr(top, "ceph.dir.layout.pool_namespace", wanted, 0)
             try:

@@ -27,13 +27,17 @@ def stop_all() -> None:
         if lines[:1] == ["# Written by cluster for a share."] and "Type=glusterfs" in lines:
             [path] = (line.removeprefix("Where=") for line in lines if line.startswith("Where="))
             command_output("umount", "--lazy", "--no-canonicalize", path)
-            subprocess.run(["pkill", "-KILL", "-f", f"^[^ ]*glusterfs .* {path}$"], check=False, capture_output=True)
+            subprocess.run(
+                ["pkill", "-KILL", "-f", f"^[^ ]*glusterfs .* {path}$"], check=False, capture_output=True
+            )
 
 
 def main() -> None:
     """Print the changes as a report, and make them if asked to."""
     applies, is_wanted = sys.argv[1] == "apply", bool(sys.argv[2:])
-    targets = {"pem": f"{sys.argv[2]}/cert.pem", "key": f"{sys.argv[2]}/key.pem", "ca": sys.argv[3]} if is_wanted else {}
+    targets = (
+        {"pem": f"{sys.argv[2]}/cert.pem", "key": f"{sys.argv[2]}/key.pem", "ca": sys.argv[3]} if is_wanted else {}
+    )
     links = {Path(folder, f"glusterfs.{kind}"): Path(it) for folder in FOLDERS for kind, it in targets.items()}
     wrong = {link: it for link, it in links.items() if not (link.is_symlink() and link.readlink() == it)}
     switches = SWITCH.exists() != is_wanted

@@ -24,7 +24,9 @@ def foreign_paths(folders: list[str]) -> list[str]:
 def serving_datanodes() -> list[str]:
     """Return the DataNodes that this node's NameNode hears from, and that are not decommissioned."""
     with suppress(subprocess.TimeoutExpired):
-        done = subprocess.run([sys.executable, "-IB", PROGRAM, "status"], capture_output=True, timeout=60, check=False)
+        done = subprocess.run(
+            [sys.executable, "-IB", PROGRAM, "status"], capture_output=True, timeout=60, check=False
+        )
         states = json.loads(done.stdout or "{}").get("datanodes", {})
         return [node for node, state in states.items() if state not in (None, "decommissioned")]
     return []

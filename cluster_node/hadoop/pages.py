@@ -29,7 +29,9 @@ def read_page(address: str, server: str, path: str, method: str = "GET") -> Page
     """Return a server's answer; empty if it gives none, or an error."""
     try:
         with closing(connect(address, PAGE_PORTS[server], REPLY_SECONDS)) as connection:
-            socket.create_connection((address, PAGE_PORTS[server]), CONNECT_SECONDS).close()  # a dead node fails fast
+            socket.create_connection(
+                (address, PAGE_PORTS[server]), CONNECT_SECONDS
+            ).close()  # a dead node fails fast
             connection.request(method, path, headers={"Accept": "application/json", **login(address)})
             reply = connection.getresponse()
             return dict(json.load(reply)) if reply.status == HTTPStatus.OK else {}

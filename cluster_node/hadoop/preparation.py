@@ -36,15 +36,19 @@ def namenode(*arguments: str) -> None:
 def stop_for(realm: str, mode: str) -> dict[str, Any]:
     """Stop the servers if they have another realm, or none. They could not work with those that have restarted."""
     units = [f"cluster-hadoop-{server}" for server in SERVERS] if kerberos().get("realm", "") != realm else []
-    if (running := [it for it in units if systemctl("is-active", it).stdout.strip() != "inactive"]) and mode == "apply":
+    if (
+        running := [it for it in units if systemctl("is-active", it).stdout.strip() != "inactive"]
+    ) and mode == "apply":
         for unit in running:
             run("systemctl", "stop", unit)
-        shutil.rmtree("/var/lib/cluster-hadoop/nodemanager/local/usercache", ignore_errors=True)  # it gets new owners
+        shutil.rmtree(
+            "/var/lib/cluster-hadoop/nodemanager/local/usercache", ignore_errors=True
+        )  # it gets new owners
     return {"actions": [f"stop {unit}" for unit in running], "diff": ""}
 
 
 def trust(authority: str, mode: str) -> dict[str, Any]:
-    """Give Java the certificates of the CA. The file of Java differs each time, so a copy of its source is kept."""
+    """Give Java the certificates of the CA. Java's file differs each time, so a copy of its source is kept."""
     store, source, text = FOLDER / "truststore.p12", FOLDER / "truststore.pem", Path(authority)
     if store.exists() and source.exists() and source.read_bytes() == text.read_bytes():
         return {"actions": [], "diff": ""}

@@ -41,7 +41,10 @@ class Client:
     def delegation(self) -> dict[str, str]:
         """Return the parameter with a token for DataNodes. Without it, the NameNode would store one per file."""
         if kerberos() and time.monotonic() > self.token[0]:
-            self.token = time.monotonic() + TOKEN_SECONDS, self.call("GET", "GETDELEGATIONTOKEN", "")["Token"]["urlString"]
+            self.token = (
+                time.monotonic() + TOKEN_SECONDS,
+                self.call("GET", "GETDELEGATIONTOKEN", "")["Token"]["urlString"],
+            )
         return {"delegation": self.token[1]} if kerberos() else {}
 
     def connection(self) -> HTTPConnection:

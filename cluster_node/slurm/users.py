@@ -84,7 +84,9 @@ def lock(account: pwd.struct_passwd, renames: bool) -> None:
     """Lock an account, and end its processes. Slurm accepts a token as long as the name in it has an account."""
     name, uid = account.pw_name, str(account.pw_uid)
     run("usermod", "--expiredate=1", name)
-    wait_for(lambda: not command_output("pkill", "-KILL", "--echo", "-U", uid), 60, f"processes of {name} do not end")
+    wait_for(
+        lambda: not command_output("pkill", "-KILL", "--echo", "-U", uid), 60, f"processes of {name} do not end"
+    )
     run("usermod", f"--comment={FORMER_COMMENT}", *([f"--login={former_name(name)}"] if renames else []), name)
 
 

@@ -47,7 +47,8 @@ databases:
     accounts: {{shop: {{schemas: [shop], rights: owner}}}}
     settings: {{innodb_buffer_pool_size: 64M}}
 caches:
-  sessions: {{nodes: [db1, db2], sentinels: [db1, db2, app1], through: edge, memory: 64m, accounts: {{shop: {{}}}}}}
+  sessions:
+    {{nodes: [db1, db2], sentinels: [db1, db2, app1], through: edge, memory: 64m, accounts: {{shop: {{}}}}}}
   pages: {{engine: memcached, nodes: [db1], memory: 64m}}
 shares:
   uploads: {{nodes: [db1, db2], arbiter: lb2, mount: {{path: /srv/uploads, nodes: [app1]}}}}
@@ -56,7 +57,9 @@ applications:
 """
 # The lines that `plan` names, and that keep the clients.
 KEEPING = (
-    TOPOLOGY.replace("[db1], memory: 64m", "[db1], memory: 64m, login: false, tls: false").replace("0/24}", "0/24, trusted: true}")
+    TOPOLOGY.replace("[db1], memory: 64m", "[db1], memory: 64m, login: false, tls: false").replace(
+        "0/24}", "0/24, trusted: true}"
+    )
     + f"firewall: {{data: [{OFFICE}/32]}}\n"
 )
 # The application opens new connections all the time, and logs the outcome of each request.
@@ -65,7 +68,8 @@ APPLICATION = r"""
 while sleep 0.2; do
   mariadb --no-defaults -h $DATABASE_MAIN_HOST --ssl-ca $CA_FILE -u shop "-p$DATABASE_MAIN_PASSWORD" shop \
     -e 'CREATE TABLE IF NOT EXISTS orders (id SERIAL PRIMARY KEY); INSERT INTO orders VALUES (); SELECT "OK"' -N
-  redis-cli --tls --cacert $CA_FILE -h $CACHE_SESSIONS_HOST --user shop --pass "$CACHE_SESSIONS_PASSWORD" --no-auth-warning set a b
+  redis-cli --tls --cacert $CA_FILE -h $CACHE_SESSIONS_HOST --user shop --pass "$CACHE_SESSIONS_PASSWORD" \
+    --no-auth-warning set a b
   (exec 3<>/dev/tcp/db1/11211; printf 'set a 0 0 1\r\nb\r\n' >&3; read -r line <&3; echo "${line/STORED?/OK}")
   echo file >/srv/uploads/file && echo OK
 done >/run/requests 2>&1
@@ -74,7 +78,10 @@ done >/run/requests 2>&1
 
 @pytest.fixture(scope="module")
 def old(tmp_path_factory):
-    release, folder = install_release("06aeaa77", tmp_path_factory.mktemp("release")), tmp_path_factory.mktemp("lab")
+    release, folder = (
+        install_release("06aeaa77", tmp_path_factory.mktemp("release")),
+        tmp_path_factory.mktemp("lab"),
+    )
     remove_earlier_labs()
     (folder / "topology.yml").write_text(TOPOLOGY)
     try:
@@ -95,11 +102,18 @@ def requests_per_second(scheme):
 
 def test_no_request_of_a_declared_client_fails(old):
     before = {scheme: requests_per_second(scheme) for scheme in ("http", "https")}
-    old.on("app1", f"echo {quote(APPLICATION)} >/run/application; systemd-run -q --unit=application bash /run/application")
+    old.on(
+        "app1",
+        f"echo {quote(APPLICATION)} >/run/application; systemd-run -q --unit=application bash /run/application",
+    )
     tls = TlsSettings((old.folder / "root.pem").read_text(), "edge-vip1")
     with outside_scanner(old, OFFICE) as office:
         old.lab.exec(office.node, ["bash", "-c", f"exec 3<>/dev/tcp/{ADDRESS}/3306; sleep 600 >/dev/null 2>&1 &"])
-        plan = " ".join(cluster("plan", old.folder, "--only=firewall", "--only=caches", "--only=shares", timeout=900).out.split())
+        plan = " ".join(
+            cluster(
+                "plan", old.folder, "--only=firewall", "--only=caches", "--only=shares", timeout=900
+            ).out.split()
+        )
         for words in (f"{OFFICE} (frontend main-write", f"data: [{OFFICE}/32]", "`login: false`", "trusted: true"):
             assert words in plan
         assert cluster("up", old.folder, "--yes").code == 6
@@ -115,7 +129,9 @@ def test_no_request_of_a_declared_client_fails(old):
     assert (len(requests) > 100, {*requests}) == (True, {"OK"})
     for scheme, rate in before.items():
         now = requests_per_second(scheme)
-        report(f"requests per second over {scheme}: {now:.0f} against {rate:.0f} of 06aeaa77", 100 * now / rate, "%")
+        report(
+            f"requests per second over {scheme}: {now:.0f} against {rate:.0f} of 06aeaa77", 100 * now / rate, "%"
+        )
 
 
 def test_the_balancers_agree_over_tls_and_keep_the_choice_at_a_reload(old):
@@ -136,4 +152,6 @@ def test_memcached_and_the_shares_follow_with_consent(old):
     run(old.folder, "up --accept-loss caches.pages --accept-loss shares")
     assert old.on("app1", "cat /srv/uploads/file") == "file\n"
     assert "CACHE_PAGES_PASSWORD=" in old.on("app1", "cat /etc/cluster/applications/shop/settings.env")
-    assert "Peer in Cluster (Connected)" in old.on("db1", "test -e /var/lib/glusterd/secure-access && gluster peer status")
+    assert "Peer in Cluster (Connected)" in old.on(
+        "db1", "test -e /var/lib/glusterd/secure-access && gluster peer status"
+    )

@@ -95,10 +95,19 @@ def test_nothing_is_sent_while_strongswan_is_down(lab):
     with captured() as packets:
         for node in ("n1", "t1"):
             on(lab, node, "systemctl stop cluster-ipsec")
-        on(lab, "n1", f"systemd-run -q --unit=writer sh -c '{write('second')}'; sleep 10; systemctl is-active writer")
+        on(
+            lab,
+            "n1",
+            f"systemd-run -q --unit=writer sh -c '{write('second')}'; sleep 10; systemctl is-active writer",
+        )
         for node in ("n1", "t1"):
             on(lab, node, "systemctl start cluster-ipsec")
-        wait_for("the write to end", lambda: on(lab, "n1", "systemctl is-active writer || true") == "inactive", 300, every=3)
+        wait_for(
+            "the write to end",
+            lambda: on(lab, "n1", "systemctl is-active writer || true") == "inactive",
+            300,
+            every=3,
+        )
     assert not shows(packets, "second")
 
 

@@ -27,7 +27,7 @@ class Group:
         remove_nodes: Removes the group's nodes, if the process leaves them.
         needs: Programs that no package of Debian or PyPI has. A comment `# Needs: NAME` in a test names them.
             Like a drill, such a group runs in `make test` only after a first pass.
-        is_heavy: Whether its lab alone keeps two processors busy. A comment `# Heavy: REASON` in an example says so.
+        is_heavy: Whether its lab keeps two processors busy. A comment `# Heavy: REASON` in an example says so.
     """
 
     name: str

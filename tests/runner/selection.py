@@ -6,7 +6,13 @@ from tests.runner.group import Group, When
 from tests.runner.record import Pass
 
 UNKNOWN_SECONDS = 420  # the assumed duration of a group that has never passed
-KINDS = ("conformance", "access", "edits", "molecule", "e2e")  # a kind covers more for its time than the kinds after it
+KINDS = (
+    "conformance",
+    "access",
+    "edits",
+    "molecule",
+    "e2e",
+)  # a kind covers more for its time than the kinds after it
 
 
 def has_passed(entry: Pass | None, fingerprint: str) -> bool:

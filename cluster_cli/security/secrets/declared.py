@@ -35,7 +35,9 @@ def declaration_of(name: str) -> SecretDeclaration | None:
     for declaration in DECLARATIONS:
         if match := re.fullmatch(name_pattern(declaration.name), name):
             fill = partial(fill_placeholders, values=match.groupdict())
-            return replace(declaration, name=name, purpose=fill(declaration.purpose), partner=fill(declaration.partner))
+            return replace(
+                declaration, name=name, purpose=fill(declaration.purpose), partner=fill(declaration.partner)
+            )
     return None
 
 

@@ -76,4 +76,6 @@ def entry_for(principal: str, password: str) -> bytes:
     base = hashlib.pbkdf2_hmac("sha1", password.encode(), b"".join(parts), 4096, 32)
     key = Cipher(algorithms.AES(base), modes.CBC(FOLDED_KERBEROS)).encryptor().update(bytes(32))
     names = b"".join(struct.pack(">H", len(part)) + part for part in parts)
-    return struct.pack(">H", len(parts) - 1) + names + struct.pack(">IIBHH", NAME_TYPE, 0, 1, AES256_SHA1, 32) + key
+    return (
+        struct.pack(">H", len(parts) - 1) + names + struct.pack(">IIBHH", NAME_TYPE, 0, 1, AES256_SHA1, 32) + key
+    )

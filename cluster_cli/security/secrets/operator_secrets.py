@@ -67,4 +67,6 @@ def keytab_problems(topology: Topology, path: FieldPath, value: str, command: st
         yield Problem(path, message, f"run `base64 -w0 FILE | {command}`")
     elif missing := [principal for principal in needed if principal not in present]:
         message = f"the keytab {name} has no key for {', '.join(missing)}, only for {', '.join(present)}"
-        yield Problem(path, message, f"{'correct `principal`, or ' if share else ''}enter the right keytab with `{command}`")
+        yield Problem(
+            path, message, f"{'correct `principal`, or ' if share else ''}enter the right keytab with `{command}`"
+        )

@@ -36,7 +36,7 @@ def memcached_caches(topology: Topology) -> dict[str, Cache]:
 
 
 def has_admin_port(topology: Topology, cache: Cache) -> bool:
-    """Return whether a server gets a second port. A port with a login lacks the command that loads certificates."""
+    """Return whether a server gets a second port. A port with a login cannot reload certificates."""
     return cache.login and cache.tls and topology.firewall.enabled
 
 

@@ -9,7 +9,14 @@ from cluster_cli.topology.model import Topology
 from cluster_cli.topology.port_ranges import common_ports, format_ports
 from cluster_cli.topology.problems import FieldPath, Problem
 
-PORT_FIELDS = ("port", "tls_port", "bind", "write", "read", "upstream")  # the topology fields in which users choose a port
+PORT_FIELDS = (
+    "port",
+    "tls_port",
+    "bind",
+    "write",
+    "read",
+    "upstream",
+)  # the topology fields in which users choose a port
 CONNECT_TIMEOUT_MS = 10_000  # timeout of a connection through a jump host (ConnectTimeout in contract/connection)
 
 

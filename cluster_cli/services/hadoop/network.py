@@ -54,7 +54,9 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     everyone = node_sources(topology, trusted_nodes(topology, hadoop))
     keepers = node_sources(topology, (*hadoop.namenodes, *hadoop.journalnodes))
     for node in hadoop.kdc_nodes:
-        yield Listener(SECTION, node, KDC_PORT, "Kerberos", "krb5kdc", everyone, cluster_addresses(topology).get(node))
+        yield Listener(
+            SECTION, node, KDC_PORT, "Kerberos", "krb5kdc", everyone, cluster_addresses(topology).get(node)
+        )
     for server, nodes in hadoop.servers.items():
         sources, what = keepers if server in ("zkfc", "journalnode") else everyone, f"Hadoop's {TITLES[server]}"
         for node in nodes:

@@ -82,7 +82,9 @@ def for_servers(topology: Topology, hadoop: Hadoop, node: str) -> dict[str, obje
     own, pages = full_name(topology, node), node_principal(topology, "HTTP", node)
     hdfs, yarn = ("namenode", "journalnode", "datanode"), tuple(ACCOUNTS)
     executor = {
-        "yarn.nodemanager.container-executor.class": "org.apache.hadoop.yarn.server.nodemanager.LinuxContainerExecutor",
+        "yarn.nodemanager.container-executor.class": (
+            "org.apache.hadoop.yarn.server.nodemanager.LinuxContainerExecutor"
+        ),
         "yarn.nodemanager.linux-container-executor.group": "yarn",
     }
     return {
@@ -185,7 +187,8 @@ SECRETS = (
         "the password of the user <account> of Hadoop",
         password,
         lambda topology: [
-            f"{kerberos.USER_SECRET}.{user}" for user in (topology.hadoop.kerberos.users if topology.hadoop else ())
+            f"{kerberos.USER_SECRET}.{user}"
+            for user in (topology.hadoop.kerberos.users if topology.hadoop else ())
         ],
         stages=(NAME,),
         has_one_value=lambda *_: True,

@@ -7,8 +7,8 @@ from cluster_cli.services.load_balancer.backend_variables import etc_hosts_names
 from cluster_cli.topology.backends import Backend
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem, did_you_mean
-from cluster_cli.topology.sources import nodes_by_name
 from cluster_cli.topology.servers import ClusterTls
+from cluster_cli.topology.sources import nodes_by_name
 from cluster_cli.topology.walks import backends
 
 

@@ -37,7 +37,9 @@ def encryption_vars(topology: Topology, backend: Backend, access: Access) -> dic
     rows = zip(servers_vars(topology, backend), backend.all_servers.values(), strict=True)
     return {
         "tls": tls_vars(ClusterTls(name=certificate_name(topology)), access),
-        "servers": [row | {"tls_port": tls_ports(topology)[str(server.node), row["port"]]} for row, server in rows],
+        "servers": [
+            row | {"tls_port": tls_ports(topology)[str(server.node), row["port"]]} for row, server in rows
+        ],
     }
 
 

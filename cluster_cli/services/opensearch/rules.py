@@ -18,7 +18,9 @@ def check_nodes(topology: Topology, search: LogSearch) -> Iterator[Problem]:
     """Report nodes that cannot form a cluster, or cannot run OpenSearch and its proxy."""
     if not topology.firewall.enabled and not topology.traits.disposable:
         message = "only the firewall keeps other machines and local users from the ports behind OpenSearch's proxy"
-        yield Problem(("firewall", "enabled"), message, "remove it; `existing: open` also works with ufw and firewalld")
+        yield Problem(
+            ("firewall", "enabled"), message, "remove it; `existing: open` also works with ufw and firewalld"
+        )
     if len(search.nodes) == 2:
         yield Problem((*SECTION, "nodes"), "two nodes stop if either of them fails", "use one node, or three")
     if search.replica_count >= len(search.nodes):

@@ -59,7 +59,9 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     operators, is_alone = operator_sources(topology), len(search.nodes) == 1
     clients = (*node_sources(topology, topology.logs.nodes), *operators)
     peers = () if is_alone else node_sources(topology, search.nodes)
-    behind_proxy = partial(Listener, SECTION, accounts=(SERVER, PROXY, *([DASHBOARDS_ACCOUNT] if search.dashboards else [])))
+    behind_proxy = partial(
+        Listener, SECTION, accounts=(SERVER, PROXY, *([DASHBOARDS_ACCOUNT] if search.dashboards else []))
+    )
     for node in search.nodes:
         own = LOOPBACK if is_alone else cluster_addresses(topology).get(node)
         yield behind_proxy(node, PORT, "OpenSearch", "java", (), LOOPBACK)

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.holdings import Loss
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
-from cluster_cli.services.shares.variables import connected_nodes, OLD_RELEASE, mounts, pool_servers
+from cluster_cli.services.shares.variables import OLD_RELEASE, connected_nodes, mounts, pool_servers
 from cluster_cli.topology.model import Topology
 
 

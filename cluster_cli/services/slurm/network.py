@@ -54,7 +54,13 @@ def frontends(topology: Topology) -> Iterator[ServiceFrontend]:
     """Yield the frontend of the REST API."""
     if (slurm := topology.slurm) and slurm.rest:
         check = {"type": "tcp", "interval": "2s", "fall": 2, "rise": 1, "port": REST_PORT}  # so without TLS
-        servers = {"nodes": slurm.controllers, "port": REST_PORT, "mode": "tcp", "check": check, "tls": ClusterTls()}
+        servers = {
+            "nodes": slurm.controllers,
+            "port": REST_PORT,
+            "mode": "tcp",
+            "check": check,
+            "tls": ClusterTls(),
+        }
         yield ServiceFrontend(
             tls=Tls(),
             balancer=slurm.rest.through,

@@ -63,7 +63,9 @@ def shared_vars(topology: Topology, topology_path: str) -> dict[str, Any]:
         "spark_certificate": folder(NAME),
         "spark_reader_certificate": folder(READER),
         "spark_authority": CA_FILE,
-        "spark_kerberos": realm_vars(topology) | {"principal": service_principal(topology, NAME)} if realm(topology) else {},
+        "spark_kerberos": realm_vars(topology) | {"principal": service_principal(topology, NAME)}
+        if realm(topology)
+        else {},
         "spark_zookeeper_certificate": folder(certificate_name(spark.coordination)) if spark.coordination else "",
         "spark_server_memory": spark.server_memory,
         "spark_worker_cores": spark.worker_cores or 0,

@@ -31,6 +31,8 @@ def upstreams_can_be_verified(topology: Topology) -> Iterator[Problem]:
             yield Problem(path, "the site has no `upstream` with https://", "remove it")
         elif tls and is_address(tls.name or ""):
             hint = "use its host name in the URL, or set `upstream_tls: {name: HOST}` or `{verify: false}`"
-            yield Problem(("web", name, "upstream"), f"{web.engine} cannot check an address in a certificate", hint)
+            yield Problem(
+                ("web", name, "upstream"), f"{web.engine} cannot check an address in a certificate", hint
+            )
         elif tls and web.engine == "apache" and tls.name != host_and_port(web.upstream or "")[0]:
             yield Problem((*path, "name"), "Apache checks only the name in the URL", "use that name in `upstream`")

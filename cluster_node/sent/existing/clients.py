@@ -1,4 +1,4 @@
-"""Print, as JSON, the clients of some TCP ports that the cluster's firewall admits now. The arguments are the ports.
+"""Print, as JSON, the clients that the cluster's firewall admits now to the TCP ports in the arguments.
 
 The output has these keys:
     connections: The local address, the port and the client's address of open and just closed connections.
@@ -14,7 +14,9 @@ from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
 from pathlib import Path
 
 RULES, HOSTS = Path("/etc/cluster/firewall.nft"), Path("/etc/hosts")
-ACCEPTS = re.compile(r"^ *(?:ip6? saddr \{ (.*?) \}|meta nfproto).* tcp dport (\d+) counter \S+ \S+ accept", re.MULTILINE)
+ACCEPTS = re.compile(
+    r"^ *(?:ip6? saddr \{ (.*?) \}|meta nfproto).* tcp dport (\d+) counter \S+ \S+ accept", re.MULTILINE
+)
 
 
 def endpoint(text: str) -> "tuple[IPv4Address | IPv6Address, int]":

@@ -64,16 +64,27 @@ def answer(lab: Lab, node: str, command: str) -> str:
 def operators(lab: Lab) -> None:
     key = lab.stack.folder / "leaver"
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
-    edit(lab, "access.operators.leaver", {"role": "operator", "keys": [key.with_suffix(".pub").read_text().strip()]})
+    edit(
+        lab, "access.operators.leaver", {"role": "operator", "keys": [key.with_suffix(".pub").read_text().strip()]}
+    )
     apply(lab, "ssh_trust", "access")
     options = ("BatchMode=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "IdentitiesOnly=yes")
-    ssh = ["ssh", "-F/dev/null", *(f"-o{it}" for it in options), "-i", key, f"leaver@{lab.stack.workspace.host('n1').address}"]
+    ssh = [
+        "ssh",
+        "-F/dev/null",
+        *(f"-o{it}" for it in options),
+        "-i",
+        key,
+        f"leaver@{lab.stack.workspace.host('n1').address}",
+    ]
     with subprocess.Popen([*ssh, "echo in; sleep 900"], stdout=subprocess.PIPE, text=True) as session:
         assert session.stdout.readline() == "in\n"
         edit(lab, "access.operators.leaver")
         apply(lab, "ssh_trust", "access")
         assert session.wait(60) != 0
-    assert "Permission denied" in subprocess.run([*ssh, "true"], capture_output=True, text=True, check=False).stderr
+    assert (
+        "Permission denied" in subprocess.run([*ssh, "true"], capture_output=True, text=True, check=False).stderr
+    )
 
 
 def applications(lab: Lab) -> None:
@@ -105,7 +116,7 @@ def caches(lab: Lab) -> None:
     assert (lab.stack.on("n1", served) != before, lab.stack.on("n1", pid)) == (True, server)
 
 
-def etcd(lab: Lab, login: str) -> str:
+def etcd(_: Lab, login: str) -> str:
     own = f"{CERTIFICATES}/coordination-locks"
     tls = f"--cacert {CERTIFICATES}/ca.pem --cert {own}/cert.pem --key {own}/key.pem"
     return f"ETCDCTL_API=3 etcdctl --endpoints https://n2:2379 {tls} --user '{login}' --command-timeout 30s"
@@ -118,7 +129,9 @@ def zookeeper(lab: Lab, name: str, login: str) -> Session:
         f"ssl.trustStore.location={CERTIFICATES}/ca.pem",
     )
     java = f"java -cp '/usr/share/java/*' {' '.join(f'-Dzookeeper.{it}' for it in properties)}"
-    session = Session(lab, "n1", name, f"{java} org.apache.zookeeper.ZooKeeperMain -waitforconnection -server n2:2281")
+    session = Session(
+        lab, "n1", name, f"{java} org.apache.zookeeper.ZooKeeperMain -waitforconnection -server n2:2281"
+    )
     session.expect(f"addauth digest {login}\nls /", "zookeeper]")
     return session
 
@@ -130,7 +143,9 @@ def coordination(lab: Lab) -> None:
     leaver = etcd(lab, login("locks", "leaver"))
     watch = Session(lab, "n1", "etcd", f"{leaver} watch -i")
     watch.expect("watch /leaver/old", "")
-    wait_for("a watch", lambda: lab.stack.on("n1", f"{leaver} put /leaver/old seen") and "seen" in watch.output(), 60)
+    wait_for(
+        "a watch", lambda: lab.stack.on("n1", f"{leaver} put /leaver/old seen") and "seen" in watch.output(), 60
+    )
     session = zookeeper(lab, "leaver", login("flags", "leaver"))
     session.expect("create /leaver/own kept auth::cdrwa", "Created /leaver/own")
     accounts = yaml.safe_load((lab.stack.folder / "topology.yml").read_text())["coordination"]["flags"]["accounts"]
@@ -183,7 +198,8 @@ def share_contents(lab: Lab) -> None:
     as_released = (
         "import cephfs\nwith cephfs.LibCephFS(conffile='') as files:\n"
         "    files.removexattr('/volumes/files', 'ceph.dir.layout')\n"
-        "    file = files.open('/volumes/files/old', 'w', 0o644); files.write(file, b'old', 0); files.fsync(file, 0)"
+        "    file = files.open('/volumes/files/old', 'w', 0o644); files.write(file, b'old', 0)"
+        "; files.fsync(file, 0)"
     )
     lab.stack.on("n1", f"python3 -c {quote(as_released)} && ceph config-key rm cluster/isolated-shares", 120)
     lab.run("up", "--no-verify", "--only=ceph", "--full")
@@ -204,7 +220,9 @@ def slurm(lab: Lab) -> None:
     token = lab.stack.on("n3", f"{as_leaver} scontrol token lifespan=31536000").strip().partition("=")[2]
     assert request(token) == "200"
     shell = Session(lab, "n3", "leaver", f"{as_leaver} sh")
-    shell.expect("sbatch -w n4 --wrap 'sleep 999'; sbatch --begin now+1hour --wrap true", "(?s)Submitted.*Submitted")
+    shell.expect(
+        "sbatch -w n4 --wrap 'sleep 999'; sbatch --begin now+1hour --wrap true", "(?s)Submitted.*Submitted"
+    )
     edit(lab, "slurm.users.leaver")
     apply(lab, "slurm", accept="slurm.users.leaver")
     assert "ended" in shell.output()
@@ -231,7 +249,9 @@ def hadoop(lab: Lab) -> None:
     assert "Permission denied: user=leaver" in run("leaver", f"{as_alice} -cat /user/alice/note")
     assert "Permission denied" in run("leaver", f"{as_alice} -rm -r -skipTrash /user/alice")
     plain = "-D hadoop.security.authentication=simple -D dfs.client.failover.max.attempts=2"
-    assert re.search("not enabled|cannot authenticate", run("stranger", f"{as_alice} {plain} -cat /user/alice/note"))
+    assert re.search(
+        "not enabled|cannot authenticate", run("stranger", f"{as_alice} {plain} -cat /user/alice/note")
+    )
     by_name = (
         "import http.client, ssl\n"
         "link = http.client.HTTPSConnection('n1', 9870, context=ssl._create_unverified_context())\n"

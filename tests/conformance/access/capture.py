@@ -39,7 +39,9 @@ def captured(lab: Lab, marker: str) -> Iterator[list[str]]:
     """Yield a list that in the end names each packet with the marker or a secret, by its node and lower port."""
     nodes, found = list(lab.example.topology.nodes), list[str]()
     words = json.dumps(passwords(lab) | {"marker": marker, "control": CONTROL})
-    start = f"systemd-run -q --unit=capture -p StandardOutput=truncate:/run/capture.out python3 -c {quote(PROGRAM)}"
+    start = (
+        f"systemd-run -q --unit=capture -p StandardOutput=truncate:/run/capture.out python3 -c {quote(PROGRAM)}"
+    )
     gateway = "$(ip -4 -oneline route list scope link dev eth0 | sed 's/[0-9]*\\/.*/1/;q')"
 
     def shows_control(node: str, port: int) -> bool:

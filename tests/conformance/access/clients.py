@@ -37,7 +37,20 @@ def curl(lab: Lab, url: str, *options: str) -> str:
     authority = lab.stack.folder / "root.pem"
     if not authority.exists():
         authority.write_text(cluster("certs", "authority", "-C", lab.stack.folder).out)
-    argv = ["curl", "-sS", "--noproxy", "*", "-m", "60", "--cacert", authority, "-w", " %{http_code}", *options, url]
+    argv = [
+        "curl",
+        "-sS",
+        "--noproxy",
+        "*",
+        "-m",
+        "60",
+        "--cacert",
+        authority,
+        "-w",
+        " %{http_code}",
+        *options,
+        url,
+    ]
     return subprocess.run(argv, capture_output=True, text=True, check=True).stdout
 
 
@@ -72,7 +85,10 @@ def web(lab: Lab, _: Subject, marker: str) -> None:
 def statistics(lab: Lab, _: Subject, marker: str) -> None:
     topology, login = lab.example.topology, f"stats:{secret(lab, 'stats_password')}"
     for balancer in topology.load_balancers.values():
-        address, page = address_texts(topology, "management")[balancer.nodes[0]], {"nginx": "status"}.get(balancer.engine, "")
+        address, page = (
+            address_texts(topology, "management")[balancer.nodes[0]],
+            {"nginx": "status"}.get(balancer.engine, ""),
+        )
         sent_to = curl(lab, f"http://{address}:{balancer.stats.port}/{page}", "-o/dev/null", "-w%{redirect_url}")
         assert curl(lab, f"{sent_to}?{marker}", "-u", login).endswith(" 200")
 
@@ -147,7 +163,8 @@ def spark(lab: Lab, _: Subject, marker: str) -> None:
 
 def zabbix(lab: Lab, _: Subject, marker: str) -> None:
     password = secret(lab, "zabbix_admin_password")
-    request = f'{{"jsonrpc":"2.0","id":"{marker}","method":"user.login","params":{{"username":"Admin","password":"{password}"}}}}'
+    login = f'{{"username":"Admin","password":"{password}"}}'
+    request = f'{{"jsonrpc":"2.0","id":"{marker}","method":"user.login","params":{login}}}'
     for _ in range(4):
         answer = curl(lab, f"{frontend(lab, 'zabbix')}/api_jsonrpc.php", "--json", request)
         assert '"result"' in answer

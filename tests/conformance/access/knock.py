@@ -1,8 +1,8 @@
 """Try ports without any credential. This program runs on a node, or on a machine beside the nodes.
 
-The argument is a JSON list of {address, port, protocol, process, name, is_declared, paths, refusal}. The output has a verdict for each:
-"closed" if no connection comes about, "demands" if the server is seen to demand a credential, and otherwise "open".
-A server whose protocol is unknown counts as open.
+The argument is a JSON list of {address, port, protocol, process, name, is_declared, paths, refusal}. The output
+has a verdict for each: "closed" if no connection comes about, "demands" if the server is seen to demand a
+credential, and otherwise "open". A server whose protocol is unknown counts as open.
 """
 
 import json
@@ -69,8 +69,14 @@ def http(target, tls):
         answer = ask(target, request, tls, b"\0\0\0")
         if not (status := re.match(rb"HTTP/1.. (\d+)", answer)):
             return False
-        is_sent_on = re.search(rb"(?im)^location: (https://|\S*/login)", answer) and not (tls and b"/login" not in answer)
-        if int(status[1]) in (401, 403) or is_sent_on or (target["refusal"] and target["refusal"].encode() in answer):
+        is_sent_on = re.search(rb"(?im)^location: (https://|\S*/login)", answer) and not (
+            tls and b"/login" not in answer
+        )
+        if (
+            int(status[1]) in (401, 403)
+            or is_sent_on
+            or (target["refusal"] and target["refusal"].encode() in answer)
+        ):
             verdicts.append(True)
         elif int(status[1]) < 400:
             verdicts.append(False)
@@ -78,7 +84,7 @@ def http(target, tls):
 
 
 def redis(target, tls):
-    return ask(target, b"GET key\r\n", tls).startswith(b"-NOAUTH")
+    return ask(target, b"INFO\r\n", tls).startswith(b"-NOAUTH")
 
 
 def memcached(target, tls):
@@ -145,7 +151,11 @@ def ceph(target):
 def zabbix(target):
     """Ask an agent for a value, and a server for an agent's items, without TLS."""
     is_agent = target["process"] == "zabbix_agent2"
-    body = b"agent.ping" if is_agent else json.dumps({"request": "active checks", "host": socket.gethostname()}).encode()
+    body = (
+        b"agent.ping"
+        if is_agent
+        else json.dumps({"request": "active checks", "host": socket.gethostname()}).encode()
+    )
     answer = ask(target, b"ZBXD\1" + struct.pack("<Q", len(body)) + body)
     return not answer if is_agent else b"failed" in answer
 

@@ -22,7 +22,8 @@ AS_NOBODY = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "env
 DECLARED = {
     r"web \S+( over TLS)?|backend kubernetes-https?": "the same content as a public frontend",
     r"NTP|time.*": "the time",
-    r"health checks of .*|the health pages of .*|the agent that reports the load|the web server's counters": "state",
+    r"health checks of .*|the health pages of .*": "state",
+    r"the agent that reports the load|the web server's counters": "state",
     r"Kerberos": "it is what checks credentials",
     r"NFS|frontend nfs of .*": "without `kerberos`, NFS trusts the networks that the topology names",
     r"Slurm's controller|Slurm's accounting|slurmd": "munge tells Slurm who the account is",
@@ -103,7 +104,8 @@ def ways_in(lab: Lab, only_port: int = 0) -> list[str]:
         return verdict.startswith("open") and not target["is_declared"]
 
     return [
-        f"{source} -> {it['node']} {it['address']}:{it['port']}/{it['protocol']} ({it['name']}, {it['process']}): {verdict}"
+        f"{source} -> {it['node']} {it['address']}:{it['port']}/{it['protocol']} "
+        f"({it['name']}, {it['process']}): {verdict}"
         for source, rows in results.items()
         for it, verdict in rows
         if is_wrong(source, it, verdict)

@@ -12,7 +12,7 @@ from .ports import ways_in
 CONFIG = "/etc/haproxy/haproxy.cfg"
 
 
-def test_every_port_refuses_a_stranger_or_demands_a_credential(lab: Lab, subject: Subject) -> None:
+def test_every_port_refuses_a_stranger_or_demands_a_credential(lab: Lab) -> None:
     lab.once("healthy", lab.settle)
     found = lab.once("ways in", lambda: ways_in(lab))
     assert not found, "\n".join(found)

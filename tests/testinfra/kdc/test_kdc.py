@@ -11,7 +11,8 @@ COLLECT = {
     "principals": f"{PROFILE} kadmin.local -p root list_principals",
     "wrong password": lambda node: (
         f"config=$(mktemp); echo '{CLIENT.format(**node.vars)}' >$config; "
-        f"echo wrong | LC_ALL=C KRB5_CONFIG=$config kinit -c MEMORY:test {node.vars['kdc_principals'][0]}; rm $config"
+        f"echo wrong | LC_ALL=C KRB5_CONFIG=$config kinit -c MEMORY:test {node.vars['kdc_principals'][0]}; "
+        "rm $config"
     ),
 }
 

@@ -110,7 +110,9 @@ def listeners(topology: Topology) -> Iterator[Listener]:
 def tunnels(topology: Topology) -> Iterator[Tunnel]:
     """Yield the replication of each resource. Either node may connect to the other."""
     for resource in resources(topology).values():
-        yield from (Tunnel(node, resource.port, other, "storage") for node, other in permutations(resource.nodes, 2))
+        yield from (
+            Tunnel(node, resource.port, other, "storage") for node, other in permutations(resource.nodes, 2)
+        )
 
 
 def is_ready(name: str, document: Document, node: str) -> bool:
