@@ -117,6 +117,10 @@ DRBD:
     - a restart of Corosync
     - "`rejoin` of the primary"
   awaits: {drill/drbd: a drain and the backup that needs no file set}
+IPsec:
+  page: firewall
+  uses: The paths of a SAN, in user-mode-linux.
+  lacks: [the members of OpenSearch, turning it on under a running DRBD]
 Mounts:
   page: disks
   uses: Debian 12 in user-mode-linux.
@@ -174,9 +178,10 @@ Spark:
 Hadoop:
   page: hadoop
   uses: Labs, with the servers from Maven Central, without Apache's scripts and native libraries.
-  lacks: [Apache's archive, existing machines, "`cluster upgrade`", files with erasure coding, blocks that move to another disk]
+  lacks: [Apache's archive, existing machines, "`cluster upgrade`", files with erasure coding, blocks that move to another disk,
+          your own realm, jobs of MapReduce with Kerberos and under their owners' accounts]
   awaits:
-    drill/hadoop: changes of settings, and backups of the metadata
+    drill/hadoop: changes of settings, backups of the metadata, and Spark with Kerberos
     drill/hadoop_data: new directories, and backups of the files
     conformance/hadoop: most drills, and changes of nodes other than DataNodes
 Tuning:

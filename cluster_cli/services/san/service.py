@@ -31,7 +31,7 @@ chap_secret = partial(
     generate=partial(token_hex, 16),
     stages=("san",),
     why_not_rotatable="the target accepts only one password, and a session keeps the one with which it logged in",
-    leak_hint="only the initiators' addresses pass the firewall; keep the paths on private networks",
+    leak_hint="it is of no use without an initiator's address and, with IPsec, its certificate",
 )
 SECRETS = (
     chap_secret(

@@ -57,6 +57,11 @@ def apply(lab: Lab, *stages: str, accept: str = "") -> None:
     lab.run("up", *options, *(["--accept-loss", accept] if accept else []))
 
 
+def rotate(lab: Lab, *arguments: str) -> None:
+    done = cluster("secrets", "rotate", *arguments, "-C", lab.stack.folder, timeout=TIMEOUT)
+    assert done.code == 0, done
+
+
 def answer(lab: Lab, node: str, command: str) -> str:
     return lab.stack.on(node, f"({command}) 2>&1; true", 300)
 
@@ -105,7 +110,7 @@ def caches(lab: Lab) -> None:
     apply(lab, "caches")
     session.expect("second", "(?s)Error.*ended")
     old = secret(lab, "memcached_pages.shop")
-    lab.run("secrets", "rotate", "memcached_pages.shop")
+    rotate(lab, "memcached_pages.shop")
     assert answer(lab, "n2", f"echo third | {client}") == "third\n"
     for login in ({"shop": old}, {"app": secret(lab, "memcached_pages.app")}):
         stale = MEMCACHED.replace("address=sys.argv[1]", f"accounts={login}")
@@ -160,13 +165,13 @@ def coordination(lab: Lab) -> None:
     apply(lab, "coordination")
     session.expect("get /leaver/own", "kept")
 
-    lab.run("secrets", "rotate", "coordination_flags.leaver", "--keep-old")
+    rotate(lab, "coordination_flags.leaver", "--keep-old")
     session.expect("create /leaver/own/late later auth::cdrwa", "Created")
-    lab.run("secrets", "rotate", "coordination_flags.leaver")
+    rotate(lab, "coordination_flags.leaver")
     session.expect("get /leaver/own", "Insufficient permission")
     zookeeper(lab, "new", login("flags", "leaver")).expect("get /leaver/own/late", "later")
     old = etcd(lab, login("locks", "shop"))
-    lab.run("secrets", "rotate", "coordination_locks.shop")
+    rotate(lab, "coordination_locks.shop")
     assert "authentication failed" in answer(lab, "n1", f"{old} get /shop/a")
     lab.stack.on("n1", f"{etcd(lab, login('locks', 'shop'))} get /shop/a")
     lab.stack.on("n1", "systemctl stop 'session-*'")
@@ -178,10 +183,10 @@ def ceph(lab: Lab) -> None:
     edit(lab, "ceph.s3.accounts.leaver")
     lab.run("up", "--no-verify", "--only=ceph", "--accept-loss", "ceph.s3")
     assert {s3(lab, leaver, "/drafts/a")[-3:] for _ in range(4)} == {"403"}
-    lab.run("secrets", "rotate", "ceph_s3_secret_key.shop", "--keep-old")
+    rotate(lab, "ceph_s3_secret_key.shop", "--keep-old")
     new = s3_login(lab, "shop")
     assert [s3(lab, login, "/pictures")[-3:] for login in (old, new)] == ["200", "200"]
-    lab.run("secrets", "rotate", "ceph_s3_secret_key.shop")
+    rotate(lab, "ceph_s3_secret_key.shop")
     assert [s3(lab, login, "/pictures")[-3:] for login in (old, new)] == ["403", "200"]
     share_contents(lab)
 

@@ -10,6 +10,7 @@ from cluster_cli.contract.declarations import Listener
 from cluster_cli.contract.service import metrics_listeners
 from cluster_cli.render.load import parse
 from cluster_cli.services import SERVICES
+from cluster_cli.topology.data_sources import DATA_FIELD
 from cluster_cli.topology.databases import DatabasePorts
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.sources import operator_sources
@@ -30,6 +31,7 @@ port. For the exact rules of a node, run `cluster exec -n NODE 'nft list table i
 |---|---|
 | nodes | only the nodes that need the port |
 | operators | the networks in `firewall.operators`, and the nodes that need the port |
+| data | also the networks in [`firewall.data`](../how-to/firewall.md#ports-of-data) |
 | clients | the networks in `firewall.clients`; by default, any address |
 | closed | no other machine, unless a backend or `firewall.open` names the port |
 
@@ -44,7 +46,7 @@ these:
 | Service | Port | Use | Open to |
 |---|---|---|---|
 """
-REACH = ("closed", "nodes", "operators", "clients")  # from the narrowest to the widest
+REACH = ("closed", "nodes", "operators", "data", "clients")  # from the narrowest to the widest
 
 
 @dataclass(frozen=True, order=True)
@@ -70,6 +72,8 @@ def topologies() -> Iterator[Topology]:
 def reach_of(listener: Listener, topology: Topology) -> int:
     if any(source.prefixlen == 0 for source in listener.sources):
         return REACH.index("clients")
+    if listener.widened_by == DATA_FIELD:
+        return REACH.index("data")
     if set(listener.sources) & set(operator_sources(topology)):
         return REACH.index("operators")
     return REACH.index("nodes" if listener.sources else "closed")

@@ -33,7 +33,7 @@ SECRET = SecretDeclaration(
     lambda topology: ["drbd_secret"] if resources(topology) else [],
     stages=("pacemaker",),
     why_not_rotatable="DRBD accepts only one secret, so the nodes could not reconnect during a change",
-    leak_hint="only the other node's address passes the firewall; keep the replication on a private network",
+    leak_hint="it is of no use without the other node's address and, with IPsec, its certificate",
 )
 DATA_FOLDERS = {FOLDER: "the copies that were saved after a split brain"}
 MEGABYTE = 10**6
