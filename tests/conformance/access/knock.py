@@ -109,6 +109,13 @@ def hadoop_blocks(target):
     return False
 
 
+def hadoop_shuffle(target):
+    """Ask for the output of a task of MapReduce."""
+    path = b"/mapOutput?job=job_1_0001&reduce=0&map=attempt_1_0001_m_000000_0"
+    request = b"GET " + path + b" HTTP/1.1\r\nname: mapreduce\r\nversion: 1.0.0\r\n\r\n"
+    return ask(target, request, tls=True).startswith(b"HTTP/1.1 401")
+
+
 def spark(target):
     """Ask whether an endpoint exists. Spark answers that only after its challenge."""
     body = b"\0\1\0\0\0\1\0\x11endpoint-verifier"
@@ -206,6 +213,8 @@ def demands_credential(target):
         return memcached(target, tls)
     if name.startswith("Spark") and "page" not in name:
         return spark(target)
+    if name.startswith("Hadoop") and target["port"] == 13562:
+        return hadoop_shuffle(target)
     if name.startswith("Hadoop") and not tls and not target["address"].startswith("127."):
         return hadoop_blocks(target) if target["port"] == 9866 else hadoop_rpc(target)
     if name.startswith(("cache", "Sentinel")) or "-cache of" in name:
