@@ -36,6 +36,9 @@
 - name: Issue certificates
   ansible.builtin.import_playbook: certificates.yml
 
+- name: Encrypt connections with IPsec
+  ansible.builtin.import_playbook: ipsec.yml
+
 - name: Collect records of logins and commands
   ansible.builtin.import_playbook: audit.yml
 
