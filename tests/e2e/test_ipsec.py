@@ -1,9 +1,5 @@
 """iSCSI between nodes with their own kernel shows no data on the wire, also while strongSwan is down."""
 
-import socket
-import threading
-from contextlib import contextmanager, suppress
-
 import pytest
 
 from cluster_cli.providers.containers.image import TEST_IMAGE_VARIABLE
@@ -11,6 +7,7 @@ from cluster_cli.providers.containers.image import TEST_IMAGE_VARIABLE
 from .conftest import KEPT_LABS_DIR, Stack, lab_folder, remove_earlier_labs, remove_lab
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
+from .support.wire import captured, shows, write
 
 pytestmark = only_in_drills
 TOPOLOGY = """\
@@ -25,7 +22,7 @@ san:
   target: {node: t1}
   luns: {files: {size: 64m, mount: {node: n1, directory: /srv/files}}}
 """
-SECONDS = 1800
+SECONDS, NETWORK, FOLDER = 1800, "10.89.123", "/srv/files"
 
 
 def up(folder, text):
@@ -54,52 +51,19 @@ def on(lab, node, command):
     return result.stdout.strip()
 
 
-@contextmanager
-def captured():
-    """Yield a list that gets the packets between the lab's addresses, as they pass this machine's bridges."""
-    packets, stop, prefix = [], threading.Event(), bytes([10, 89, 123])
-    with socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(3)) as tap:
-        tap.settimeout(0.5)
-
-        def read():
-            while not stop.is_set():
-                with suppress(TimeoutError):
-                    if (packet := tap.recv(1 << 17))[12:15] == packet[16:19] == prefix:
-                        packets.append(packet)
-
-        (reader := threading.Thread(target=read)).start()
-        try:
-            yield packets
-        finally:
-            stop.set()
-            reader.join()
-
-
-def write(marker):
-    return f"yes {marker} | head -n 20000 | dd of=/srv/files/{marker} conv=fsync status=none"
-
-
-def shows(packets, marker):
-    """Return whether the content of a file is in the packets. Its name alone is also in the command."""
-    return any(f"{marker}\n{marker}".encode() in packet for packet in packets)
-
-
 def test_the_data_is_encrypted_on_both_paths(lab):
-    with captured() as packets:
-        on(lab, "n1", write("first"))
+    with captured(NETWORK) as packets:
+        on(lab, "n1", write(FOLDER, "first"))
     assert (sum(map(len, packets)) > 100_000, shows(packets, "first")) == (True, False)
     assert on(lab, "n1", "swanctl --list-sas | grep -c 'INSTALLED, TRANSPORT-in-UDP'") >= "2"
 
 
 def test_nothing_is_sent_while_strongswan_is_down(lab):
-    with captured() as packets:
+    with captured(NETWORK) as packets:
         for node in ("n1", "t1"):
             on(lab, node, "systemctl stop cluster-ipsec")
-        on(
-            lab,
-            "n1",
-            f"systemd-run -q --unit=writer sh -c '{write('second')}'; sleep 10; systemctl is-active writer",
-        )
+        on(lab, "n1", f"systemd-run -q --unit=writer sh -c '{write(FOLDER, 'second')}'")
+        on(lab, "n1", "sleep 10; systemctl is-active writer")
         for node in ("n1", "t1"):
             on(lab, node, "systemctl start cluster-ipsec")
         wait_for(
@@ -114,13 +78,13 @@ def test_nothing_is_sent_while_strongswan_is_down(lab):
 def test_the_paths_return_after_the_target_has_lost_its_power(lab):
     lab.lab.kill("t1")
     lab.lab.start("t1")
-    on(lab, "n1", write("third"))
+    on(lab, "n1", write(FOLDER, "third"))
     lab.settle(600)
 
 
 def test_a_trusted_network_has_no_ipsec(lab):
     up(lab.folder, TOPOLOGY.replace("/25}", "/25, trusted: true}"))
-    with captured() as packets:
-        on(lab, "n1", write("fourth"))
+    with captured(NETWORK) as packets:
+        on(lab, "n1", write(FOLDER, "fourth"))
     assert shows(packets, "fourth")
     assert on(lab, "n1", "ip xfrm policy list; cat /srv/files/second | sort -u") == "second"

@@ -65,6 +65,7 @@ e2e/former_accounts: [caches, redis, cluster_node/database/*, former_accounts, P
 e2e/full_template: [cluster_cli/templates/topologies/full.yml]
 e2e/hadoop: [hadoop]
 e2e/ipsec: [ipsec, cluster_cli/contract/tunnels.py]
+e2e/kernel_firewalls: [ipsec, cluster_cli/services/firewall/variables.py, roles/firewall/templates/*]
 e2e/hadoop_data: [hadoop]
 e2e/host_systems: [ssh_trust, access, login_files, audit, selinux, roles/logs/*launcher*]
 e2e/identity: [identity, cluster_cli/*/identity.py, cluster_node/sent/identity.py, cluster_cli/nodes/lock/*]

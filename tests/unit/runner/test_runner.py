@@ -103,6 +103,10 @@ def test_a_slow_machine_runs_fewer_groups_but_always_the_core(budget, seconds, r
     assert scheduled(groups, {}, budget=budget, seconds=seconds)[0] == ran
 
 
+def test_a_heavy_lab_runs_after_those_that_share_the_processors():
+    assert scheduled([replace(group("a"), is_heavy=True), group("b"), group("c")], {})[0] == "bca"
+
+
 def test_a_pass_at_the_second_try_is_reported_as_flaky_with_its_reason():
     ran, outcomes = scheduled([*map(group, "abc")], {"a": ["failed", "passed"], "b": ["failed", "failed"]})
     assert ran == "abcab"
