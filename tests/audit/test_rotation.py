@@ -2,6 +2,7 @@
 
 import base64
 import http.client
+import ssl
 import os
 import signal
 import threading
@@ -38,7 +39,9 @@ def read_secret(stack: Stack, name: str) -> Secret:
 def stats_page_status(address: str, password: str) -> int:
     """Request the statistics page with the password `password`. Return the HTTP status, or 0 for no response."""
     credentials = base64.b64encode(f"stats:{password}".encode()).decode()
-    connection = http.client.HTTPConnection(address, 8404, timeout=10)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # the conformance suite verifies the certificate
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    connection = http.client.HTTPSConnection(address, 18404, timeout=10, context=context)
     try:
         connection.request(
             "GET", STATS_PAGES[address], headers={"Authorization": f"Basic {credentials}", "Connection": "close"}

@@ -94,7 +94,7 @@ def test_a_lab_is_taken_over_while_clients_write(old, release, tmp_path):
         old.settle(180)  # the new program finds no fault in what the old one made
         assert (plan := cluster("plan", folder, timeout=900)).code == 3, plan  # changes are pending
         with Load(ADDRESS, pause=0.2) as load:
-            upgraded = run(folder, "up --accept-loss shares --accept-loss caches.pages")
+            upgraded = run(folder, "up --accept-loss shares")
         keys.wait_for_writes(50)
     old.on("lb1", "systemctl stop writer")
     files = old.on("lb1", "cat /var/tmp/written")
@@ -121,11 +121,11 @@ def test_a_lab_is_taken_over_while_clients_write(old, release, tmp_path):
     old.settle(180)
 
 
-def test_existing_machines_are_taken_over_without_a_question(release, tmp_path):
+def test_existing_machines_are_taken_over_and_only_the_new_login_needs_consent(release, tmp_path):
     remove_earlier_labs()
     releases = dict.fromkeys(("n1", "n2", "n3"), "bookworm")
     with machines.running("e2e-second-machines", "10.89.57.0/24", releases, tmp_path) as hosts:
         (tmp_path / "topology.yml").write_text(yaml.safe_dump(hosts.topology()) + SERVICES)
         run(tmp_path, "up --no-verify", release)
-        run(tmp_path, "up")
+        run(tmp_path, "up --accept-loss caches.pages")
         assert run(tmp_path, "up -o json").json["changed"] == 0

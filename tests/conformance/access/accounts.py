@@ -156,7 +156,7 @@ def coordination(lab: Lab) -> None:
     accounts = yaml.safe_load((lab.stack.folder / "topology.yml").read_text())["coordination"]["flags"]["accounts"]
     for service in ("locks", "flags"):
         edit(lab, f"coordination.{service}.accounts.leaver")
-    apply(lab, "coordination")
+    apply(lab, "coordination", accept="coordination.flags.accounts.leaver")
     assert "authentication failed" in answer(lab, "n1", f"{leaver} put /leaver/new a")
     watch.expect("watch /leaver/new", "(?i)denied|cancel|invalid|ended")
     for command in ("get /leaver/own", "create /leaver/own/new", "create /leaver/new"):
