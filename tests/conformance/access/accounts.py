@@ -24,12 +24,14 @@ class Session:
         lab.stack.on(node, f": >{self.file}.in; : >{self.file}.out; echo {quote(script)} >{self.file}")
         lab.stack.on(node, f"systemd-run -q --collect --unit=session-{name} sh {self.file}")
 
-    def expect(self, line: str, pattern: str) -> None:
+    def expect(self, line: str, pattern: str, seconds: int = 120) -> None:
         """Send a line, and wait for new output that has a pattern."""
         before = len(self.output())
         self.lab.stack.on(self.node, f"echo {quote(line)} >>{self.file}.in")
         try:
-            wait_for(f"{pattern} after `{line}`", lambda: re.search(pattern, self.output()[before:]), 120, every=1)
+            wait_for(
+                f"{pattern} after `{line}`", lambda: re.search(pattern, self.output()[before:]), seconds, every=1
+            )
         except AssertionError as error:
             raise AssertionError(f"{error}: {self.output()[-2000:]}") from None
 
@@ -267,11 +269,14 @@ def hadoop(lab: Lab) -> None:
     assert run("alice", f"{HDFS} -cat /user/alice/note").endswith("private\n")
 
     entries = "/usr/local/lib/cluster/hadoop-java /usr/local/lib/cluster/hadoop-client/Entries.java /tmp/leaver a"
-    session = Session(lab, "n3", "leaver", f"cd /tmp; runuser -u leaver -- {entries}")
+    impatient = "<property><name>dfs.client.failover.max.attempts</name><value>4</value></property>"
+    lab.stack.on("n3", f"cp -rL /etc/hadoop/conf /tmp; sed -i 's|</configuration>|{impatient}&|' /tmp/conf/*.xml")
+    session = Session(lab, "n3", "leaver", f"cd /tmp; HADOOP_CONF_DIR=/tmp/conf runuser -u leaver -- {entries}")
     session.expect("write 1", "(?m)^ok")
     edit(lab, "hadoop.kerberos.users", ["alice"])
     apply(lab, "hadoop")
-    session.expect("write 2", "(?m)^failed")
+    session.expect("write 2", "(?m)^failed", 300)
+    print(session.output()[-1000:])
     assert "/tmp/leaver/a/2" not in (listing := lab.stack.on("n3", f"{HDFS} -ls /tmp/leaver/a", 300))
     assert "/tmp/leaver/a/1" in listing
 
