@@ -103,11 +103,16 @@ def changes_below(client: Client, top: str, old: Logins, new: Logins, others: Co
         yield f"set the passwords in the ACLs below {top}", correct
 
 
-def with_logins(acl: Iterable[AclEntry], valid: Logins) -> set[AclEntry]:
-    """Return an ACL in which these accounts have these identities, and the same rights as before."""
+def with_logins(acl: Collection[AclEntry], valid: Logins) -> set[AclEntry]:
+    """Return an ACL in which these accounts have these identities, and the same rights as before.
+
+    ZooKeeper gives a creator's rights also to the certificate of its node. That entry ends with the password.
+    """
+    ending = {it.rights for it in acl for own in logins([it]) if it.account not in valid.get(own, [it.account])}
     return {
         entry._replace(account=account)
         for entry in acl
+        if entry.scheme != "x509" or entry.rights not in ending
         for account in (entry.scheme == "digest" and valid.get(entry.account.partition(":")[0])) or [entry.account]
     }
 

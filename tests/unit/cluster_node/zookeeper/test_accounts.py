@@ -4,9 +4,9 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from cluster_node.zookeeper.accounts import MANAGED_KEYS_PATH, plan_changes
+from cluster_node.zookeeper.accounts import MANAGED_KEYS_PATH, plan_changes, with_logins
 from cluster_node.zookeeper.client import NO_KEY, ZooKeeperError
-from cluster_node.zookeeper.messages import EVERYONE_READS, AclEntry, identity
+from cluster_node.zookeeper.messages import ALL, EVERYONE_READS, AclEntry, identity
 
 
 class Cluster:
@@ -72,3 +72,9 @@ def test_an_open_prefix_needs_no_account_until_it_is_removed() -> None:
     assert cluster.rights("/") == {EVERYONE_READS}
     apply(cluster)
     assert {right.account for right in cluster.rights("/spark")} == {identity("root", "r")}
+
+
+def test_the_creators_certificate_loses_its_rights_with_the_password() -> None:
+    old, node = AclEntry(ALL, "digest", "shop:old"), AclEntry(ALL, "x509", "CN=n1")
+    assert with_logins({old, node}, {"shop": {"shop:old"}, "other": {"other:new"}}) == {old, node}
+    assert with_logins({old, node}, {"shop": {"shop:new"}}) == {old._replace(account="shop:new")}
