@@ -2,9 +2,9 @@
 
 import base64
 import http.client
-import ssl
 import os
 import signal
+import ssl
 import threading
 from collections.abc import Iterator
 from dataclasses import dataclass, field

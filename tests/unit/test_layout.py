@@ -29,7 +29,7 @@ TESTED_IN_SCENARIO = {  # roles that are tested in another role's Molecule scena
     "spare": "replication",  # a spare node has hardly any software
     "standby": "backup",  # it uses the same nodes
 }
-NEEDS_OWN_KERNEL = ("lvs", "lvs_server", "mounts", "san", "san_target")  # drills in tests/e2e apply them
+NEEDS_OWN_KERNEL = ("ipsec", "lvs", "lvs_server", "mounts", "san", "san_target")  # drills in tests/e2e apply them
 NEEDS_LOAD = ("load_agent",)  # tests/e2e/test_load_weights.py and the conformance suite apply it
 # These roles need a lab that can fence, so the conformance suite and the drills test them.
 NEEDS_FENCING = ("corosync", "drbd", "fencing", "pacemaker", "quorum_device")
@@ -37,7 +37,7 @@ NEEDS_FENCING = ("corosync", "drbd", "fencing", "pacemaker", "quorum_device")
 NEEDS_CONTAINERS = ("kubernetes", "slurm", "slurm_compute", "slurm_controller")
 NEEDS_DEBIAN_13 = ("ceph", "spark")  # molecule's nodes have Debian 12; the conformance suite applies the role
 NEEDS_DEBIAN_13 += ("opensearch", "zabbix_agent", "zabbix_hosts", "zabbix_server")
-NEEDS_MAVEN = ("hadoop",)  # its software is no package; the conformance suite applies the role
+NEEDS_MAVEN = ("hadoop", "kdc")  # Hadoop is no package; the conformance suite applies the roles
 NEEDS_ANOTHER_SYSTEM = ("selinux",)  # no Debian node has these roles; tests/e2e/test_host_systems.py applies them
 
 

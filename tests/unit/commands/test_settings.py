@@ -64,11 +64,12 @@ def test_the_settings_have_addresses_and_passwords(secrets, capsys):
         f"DATABASE_MAIN_PASSWORD={secrets.get('database_main.shop')}",
         "CACHE_SESSIONS_SENTINELS=10.0.0.31:26379,10.0.0.32:26379,10.0.0.33:26379",
         f"CACHE_SESSIONS_PASSWORD={secrets.get('cache_sessions.shop')}",
-        "CACHE_PAGES_TLS=false",
+        "CACHE_PAGES_TLS=true",
+        f"CACHE_PAGES_PASSWORD={secrets.get('memcached_pages.app')}",
         "SHARE_UPLOADS_PATH=/srv/uploads",
         f"SECRET_SESSION_KEY={secrets.get('application_shop.session_key')}",
     }
-    assert not [line for line in lines if line.startswith(("CACHE_PAGES_PASSWORD", "CACHE_SESSIONS_HOST"))]
+    assert not [line for line in lines if line.startswith("CACHE_SESSIONS_HOST")]
 
 
 @pytest.mark.usefixtures("secrets")

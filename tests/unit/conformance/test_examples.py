@@ -27,6 +27,7 @@ def test_every_role_of_every_service_is_tested() -> None:
     tested = {role for example in EXAMPLES for role in example.roles}
     tested |= {
         "drbd",
+        "ipsec",
         "lvs",
         "lvs_server",
         "mounts",

@@ -75,6 +75,7 @@ how-to/fencing#levels:
         pdu-b: {agent: fence_apc_snmp, plugs: {n1: "1", n2: "2", n3: "3"}, options: {ip: 10.0.9.12}}
 
 how-to/hadoop: {template: hadoop}
+how-to/firewall#ipsec: {template: drbd}
 
 how-to/kubernetes:
   template: kubernetes

@@ -27,7 +27,7 @@ def test_the_name_of_a_package_stands_once() -> None:
     counts = Counter(strings(Path(debian.__file__)))
     assert {name for name in NAMES if counts[name] > 1 and "{}" not in name} <= {debian.SUDO, "chrony"}
     # Names without a hyphen, and those with these beginnings, are also the names of units.
-    units = ("prometheus-", "nfs-", "corosync-", "zabbix-agent")
+    units = ("prometheus-", "nfs-", "corosync-", "zabbix-agent", "krb5-")
     distinct = {name for name in NAMES if "-" in name and not name.startswith(units)}
     in_services = {text for path in ROOT.glob("cluster_cli/services/**/*.py") for text in strings(path)}
     assert not distinct & in_services

@@ -70,6 +70,7 @@ def test_haproxy_variables_are_rendered() -> None:
     assert host_vars["haproxy_stats"] == {
         "address": "10.89.50.13",
         "port": 8404,
+        "tls": {"certificate": "/etc/cluster/certificates/balancer", "port": 18404},
         "allow": ["10.89.50.1/32", "10.89.50.11/32", "10.89.50.12/30"],  # this machine and the nodes
     }
 
@@ -82,7 +83,7 @@ def test_haproxy_variables_are_rendered() -> None:
         ("web: {www: {nodes: [web1]}}\n", "web1", ["nginx-light"]),
         ("web: {www: {nodes: [web1], engine: apache}}\n", "web1", ["apache2"]),
         ("system: {packages: [tcpdump]}\n", "lb1", ["tcpdump"]),
-        (EDGE, "lb1", ["ca-certificates", "haproxy", "keepalived", "socat"]),
+        (EDGE, "lb1", ["ca-certificates", "haproxy", "keepalived", "python3-cryptography", "socat"]),
         (EDGE.replace("  edge:", "  edge:\n    engine: nginx").replace("{interval: 200ms}", "{}"), "lb1", None),
     ],
 )
@@ -93,7 +94,7 @@ def test_a_node_gets_the_packages_of_its_services(extra: str, node: str, package
         for name in render_inventory(LAB + NODES + extra).host(node).vars["base_packages"]
         if name not in common
     ]
-    nginx = ["ca-certificates", "keepalived", "libnginx-mod-stream", "nginx-light"]
+    nginx = ["ca-certificates", "keepalived", "libnginx-mod-stream", "nginx-light", "python3-cryptography"]
     assert installed == (nginx if packages is None else packages)
 
 
@@ -110,7 +111,7 @@ def test_time_servers_are_peers_and_clients_use_both() -> None:
 
 def test_groups_follow_the_stages() -> None:
     inventory = render_inventory(LAB + NODES + EDGE + "web: {www: {nodes: [web1, web2]}}\n")
-    assert inventory.host("lb1").groups == (*EVERY_NODE, "haproxy", "keepalived")
+    assert inventory.host("lb1").groups == (*EVERY_NODE, "certificates", "haproxy", "keepalived")
     assert inventory.host("web1").groups == (*EVERY_NODE, "web")
     assert inventory.groups()["web"] == ["web1", "web2"]
 

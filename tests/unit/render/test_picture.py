@@ -63,7 +63,7 @@ def groups_of(service: Service, topology: Topology) -> list[Group]:
 
 @pytest.mark.parametrize(
     "service",
-    [service for service in SERVICES if service.name not in {*ON_EVERY_NODE, *IN_BACKENDS, "mounts"}],
+    [service for service in SERVICES if service.name not in {*ON_EVERY_NODE, *IN_BACKENDS, "mounts", "ipsec"}],
     ids=lambda service: service.name,
 )
 def test_every_service_declares_groups_with_all_its_members(service: Service) -> None:

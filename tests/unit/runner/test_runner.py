@@ -65,7 +65,7 @@ def test_every_role_and_node_program_belongs_to_a_group_that_make_test_runs():
     product = [
         file
         for file in product
-        if not {"drbd", "lvs", "lvs_server", "mounts", "san", "san_target"} & {*file.split("/")}
+        if not {"drbd", "ipsec", "lvs", "lvs_server", "mounts", "san", "san_target"} & {*file.split("/")}
     ]
     assert not [file for file in product if file not in owned and not file.endswith((".md", "__init__.py"))]
 

@@ -23,6 +23,11 @@ class Cluster:
     def rights(self, key: str) -> set[AclEntry]:
         return self.keys[key][1]
 
+    def children(self, key: str) -> list[str]:
+        return [
+            name for parent, _, name in (it.rpartition("/") for it in self.keys) if name and (parent or "/") == key
+        ]
+
     def create(self, key: str, value: bytes, rights: Sequence[AclEntry]) -> None:
         self.keys[key] = (value, set(rights))
 
@@ -35,7 +40,7 @@ class Cluster:
 
 def apply(cluster: Cluster, *accounts: tuple[str, str]) -> list[str]:
     """Apply accounts that are given as (name, key prefix), and return a description of each change."""
-    rows: list[dict[str, Any]] = [{"name": name, "password": "p", "prefixes": [key]} for name, key in accounts]
+    rows: list[dict[str, Any]] = [{"name": name, "passwords": ["p"], "prefixes": [key]} for name, key in accounts]
     applied = []
     for description, action in plan_changes(cluster, {"password": "r", "accounts": rows}):  # type: ignore[arg-type]
         action()

@@ -177,6 +177,7 @@ def test_each_node_is_queried_for_its_own_services() -> None:
         "ssh_certificates",
         "addresses",
         "backends",
+        "certificates",
     }
     assert inventory.host("lb1").address == str(IPv4Address("10.0.0.11"))
 

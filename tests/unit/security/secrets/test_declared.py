@@ -49,7 +49,7 @@ def test_roles_look_up_only_declared_secrets() -> None:
     texts = [path.read_text() for path in ROLES.rglob("*") if path.suffix in (".yml", ".j2")]
     used = {name for text in texts for name in re.findall(r"'cluster\.core\.secret', '([^']+)'", text)}
     assert used
-    assert used <= DECLARATIONS_BY_NAME.keys()
+    assert {f"{name}<account>" if name.endswith(".") else name for name in used} <= DECLARATIONS_BY_NAME.keys()
 
 
 @pytest.fixture

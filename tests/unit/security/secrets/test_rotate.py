@@ -123,4 +123,4 @@ def test_the_old_value_can_be_kept_until_applications_changed(
 
 
 def test_the_error_for_a_password_that_cannot_be_rotated_has_a_hint(workspace: Workspace) -> None:
-    assert "create another account" in rotation_error(workspace, "coordination_locks.shop")
+    assert "stop the units" in rotation_error(workspace, "kerberos_key")

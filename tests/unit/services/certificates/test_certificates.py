@@ -58,19 +58,26 @@ def chain(names: set[str], days: float = 90) -> str:
 
 
 def test_a_node_without_tls_has_no_certificate() -> None:
-    assert cluster_of(parse(TEXT)).certificates("web1") == ()
-    assert [cert.name for cert in cluster_of(parse(TEXT)).certificates("lb1")] == ["edge-secure", "edge-far"]
+    assert (
+        cluster_of(parse(TEXT.replace("nodes:\n", "nodes:\n  n1: {address: 10.0.0.9}\n", 1))).certificates("n1")
+        == ()
+    )
+    assert [cert.name for cert in cluster_of(parse(TEXT)).certificates("lb1")] == [
+        "balancer",
+        "edge-secure",
+        "edge-far",
+    ]
 
 
 def test_every_node_has_a_certificate_for_audit() -> None:
     topology = parse(TEXT + "audit: {collectors: [web1]}\n")
-    (certificate,) = cluster_of(topology).certificates("web1")
-    assert (certificate.name, certificate.usage) == ("audit", "both")
+    for node in topology.nodes:
+        assert ("audit", "both") in [(it.name, it.usage) for it in cluster_of(topology).certificates(node)]
 
 
 def test_the_scope_covers_all_declared_certificates() -> None:
     result = ca_scope(parse(TEXT), SERVICES)
-    assert result == {"names": ["lb1", "shop.internal", "www.example.com"], "networks": ["10.0.0.0/24"]}
+    assert result == {"names": ["lb1", "shop.internal", "web1", "www.example.com"], "networks": ["10.0.0.0/24"]}
 
 
 def test_nodes_without_certificates_do_not_change_the_scope() -> None:
@@ -125,8 +132,8 @@ def test_only_selected_certificates_are_marked_for_renewal() -> None:
     before = render(parse(TEXT), ACCESS)
     after: Inventory = mark_for_renewal(before, (), ("edge-far",))
     rows = {row["name"]: row["renew"] for row in after.host("lb1").vars["certificates_wanted"]}
-    assert rows == {"edge-secure": False, "edge-far": True}
-    assert after.host("web1") == before.host("web1")
+    assert rows == {"edge-secure": False, "edge-far": True, "balancer": False}
+    assert not any(row["renew"] for row in after.host("web1").vars["certificates_wanted"])
     assert mark_for_renewal(before, ("web1",), ()).host("lb1") == before.host("lb1")
 
 

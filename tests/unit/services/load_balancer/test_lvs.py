@@ -74,7 +74,7 @@ def test_a_proxy_behind_lvs_must_listen_on_the_virtual_ip() -> None:
 
 @pytest.mark.parametrize(("firewall", "hypervisor"), [("false", "uml"), ("true", "tcg")])
 def test_only_a_firewall_sends_the_directors_of_a_lab_to_qemu(firewall: str, hypervisor: str) -> None:
-    cluster = cluster_of(parse(lab_template("lvs", "shop").replace("enabled: false", f"enabled: {firewall}")))
+    cluster = cluster_of(parse(f"{lab_template('lvs', 'shop')}firewall: {{enabled: {firewall}}}"))
     director = guest_of(cluster, "lb1")
     assert director
     assert director.hypervisor(has_kvm=False) == hypervisor
