@@ -127,5 +127,7 @@ def copy() -> None:
 
 def main() -> None:
     """Execute the step that the command line names."""
-    steps = {"install": install, "stop": stop_for, "trust": trust, "format": format_new, "copy": copy}
-    run_step(__doc__, {"look": look, **steps})
+    run_step(
+        __doc__,
+        {"look": look, "install": install, "stop": stop_for, "trust": trust, "format": format_new, "copy": copy},
+    )

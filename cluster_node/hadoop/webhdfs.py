@@ -117,7 +117,7 @@ class Client:
             url = urlsplit(self.call(method, operation, path, **parameters)["Location"])
             addresses = {name: address for address, name in kerberos().get("hosts", {}).items()}
             address = (addresses | self.settings["nodes"]["datanode"]).get(url.hostname, url.hostname)
-            connection = connect(address, url.port, 10)
+            connection = connect(address, url.port or PAGE_PORTS["datanode"], 10)
             try:
                 connection.connect()
             except OSError as error:

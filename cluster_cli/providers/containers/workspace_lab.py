@@ -8,6 +8,7 @@ from cluster_cli.contract.kernels import CONTAINERS
 from cluster_cli.contract.service import Cluster
 from cluster_cli.providers.containers import image
 from cluster_cli.providers.containers.engine import Engine
+from cluster_cli.providers.containers.guests.container import for_processor, processor
 from cluster_cli.providers.containers.guests.guest import guest_of
 from cluster_cli.providers.containers.lab import Lab
 from cluster_cli.providers.containers.network import MAIN_NETWORK
@@ -53,7 +54,7 @@ def lab_nodes(topology: Topology) -> list[LabNode]:
             topology.release_of(name),
             topology.release_of(name) in mariadb_suites,
             name in virtual_ip_nodes,
-            guest := guest_of(cluster, name),
+            for_processor(guest, processor()) if (guest := guest_of(cluster, name)) else None,
             not guest and any(CONTAINERS in need.features for need in cluster.kernel_needs(name)),
             {} if guest else {key: mebibytes(disk.size) for key, disk in topology.nodes[name].disks.items()},
         )

@@ -3,6 +3,8 @@
 import platform
 import re
 from collections.abc import Sequence
+from dataclasses import replace
+from functools import cache
 from pathlib import Path
 
 from cluster_cli.base.errors import ClusterError
@@ -27,11 +29,24 @@ def processor_runs_kvm(cpuinfo: str) -> bool:
     return bool(re.search(r"^flags\s*:.*\b(svm|vmx)\b", cpuinfo, re.MULTILINE))
 
 
+def for_processor(guest: Guest, cpuinfo: str) -> Guest:
+    """Return a guest that can start on a processor. user-mode-linux has no room for the registers of AMX."""
+    if guest.needs_qemu or not re.search(r"^flags\s*:.*\bamx_tile\b", cpuinfo, re.MULTILINE):
+        return guest
+    return replace(guest, needs_qemu="user-mode-linux cannot run on a processor with AMX")
+
+
+@cache
+def processor() -> str:
+    """Return the kernel's description of this machine's processors."""
+    return Path("/proc/cpuinfo").read_text()
+
+
 def has_kvm(container: Container | None = None) -> bool:
     """Return whether a guest's container has KVM. For None, return whether a new container gets it."""
     if container:
         return container.labels.get(KERNEL_LABEL) == WITH_KVM
-    return Path(KVM_DEVICE).exists() and processor_runs_kvm(Path("/proc/cpuinfo").read_text())
+    return Path(KVM_DEVICE).exists() and processor_runs_kvm(processor())
 
 
 def is_guest(container: Container) -> bool:

@@ -16,6 +16,7 @@ from cluster_cli.providers.containers.command import ProcessResult
 from cluster_cli.providers.containers.engine import Container, Engine
 from cluster_cli.providers.containers.engine_differences import PODMAN
 from cluster_cli.providers.containers.guests import changes, container
+from cluster_cli.providers.containers.guests.container import for_processor
 from cluster_cli.providers.containers.guests.files import start
 from cluster_cli.providers.containers.guests.guest import Guest, guest_of
 from cluster_cli.providers.containers.lab import Lab
@@ -148,3 +149,8 @@ def test_a_stopped_node_changes_its_kind_only_with_consent(
 def test_neighbours_in_user_mode_linux_get_different_processors_of_those_allowed() -> None:
     links = [[start.Link("eth0", "", f"192.0.2.{host}/24")] for host in (11, 12)]
     assert {start.processor_for(row, {4, 6}) for row in links} == {4, 6}
+
+
+@pytest.mark.parametrize(("flags", "hypervisor"), [("fpu avx2", "uml"), ("fpu amx_tile avx2", "tcg")])
+def test_a_processor_with_amx_needs_qemu(flags: str, hypervisor: str) -> None:
+    assert for_processor(GUEST, f"processor: 0\nflags\t: {flags}\n").hypervisor(has_kvm=False) == hypervisor
