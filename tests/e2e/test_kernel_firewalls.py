@@ -60,7 +60,14 @@ san:
   target: {{node: t1}}
   luns: {{files: {{size: 32m, mount: {{node: n1, directory: /srv/files}}}}}}
 """
-SECONDS = 3000
+SECONDS, GUESTS = 3000, ("n1", "n2", "t1")
+
+
+def up(folder, *options):
+    """Apply the topology. The extended image would only make the guests' disks larger."""
+    done = cluster("up", folder, *options, env={TEST_IMAGE_VARIABLE: ""}, timeout=SECONDS)
+    assert done.code == 0, done
+    return done
 
 
 @pytest.fixture(scope="module")
@@ -70,9 +77,11 @@ def lab(tmp_path_factory):
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "topology.yml").write_text(TOPOLOGY)
     try:
-        done = cluster("up", folder, "--no-verify", env={TEST_IMAGE_VARIABLE: ""}, timeout=SECONDS)
-        assert done.code == 0, done
-        yield Stack(folder, done)
+        stack = Stack(folder, up(folder, "--only", "lab"))
+        for node in GUESTS:  # QEMU can then reuse translated code
+            on(stack, node, "echo 0 >/proc/sys/kernel/randomize_va_space")
+        up(folder, "--no-verify")
+        yield stack
     finally:
         if not KEPT_LABS_DIR:
             remove_lab(folder)
@@ -87,7 +96,7 @@ def on(lab, node, command):
 def test_a_stranger_reaches_only_the_frontends(lab):
     ports = (22, 80, 81, 82, 2224, 3260, *range(7788, 7800), 8082)
     with outside_scanner(lab, IPv4Address(f"{NETWORK}.120")) as stranger:
-        for node in ("n1", "n2", "t1"):
+        for node in GUESTS:
             assert "policy drop" in on(lab, node, "nft list table inet cluster")
             assert open_ports(lab, stranger, str(lab.workspace.host(node).address), "tcp", ports) == set()
         wait_for(
