@@ -85,7 +85,7 @@ def use_of(listener: Listener, topology: Topology) -> str:
     names += topology.pacemaker.drbd if topology.pacemaker else ()
     text = listener.description.removesuffix(f" of {listener.node}").removesuffix(f" on {listener.node}")
     for name in names:
-        text = re.sub(rf"(?<!'s) {name}(?=$|-read |-write )", " NAME", text)
+        text = re.sub(rf"(?<!'s) {name}(?=$|-read |-write |-cache )", " NAME", text)
     return text
 
 

@@ -9,6 +9,8 @@ load_balancers:
     nodes: [lb1]
     frontends: {shop: {bind: 80, backend: shop}}
     backends: {shop: {nodes: [web1], port: 80, sticky: source}}
+caches:
+  sessions: {nodes: [n1, n2, n3], through: edge}
 logs:
   nodes: [n1]
   search: {nodes: [n1, n2, n3], dashboards: {repository: dashboards}}
