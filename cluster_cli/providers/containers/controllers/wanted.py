@@ -25,7 +25,7 @@ def start_controllers(lab: Lab, workspace: Workspace) -> list[str]:
     if section := lab_controllers(workspace.topology):
         password = get_or_create_secret(Secrets.open(workspace.paths.secrets, lab.name), LAB_SECRET).value
         # ipmi_sim accepts cipher suite 0, which needs only the user's name. So that name is a secret too.
-        user = hashlib.sha256(password.encode()).hexdigest()[:16]  # as in the role `fencing`
+        user = hashlib.sha256(password.encode()).hexdigest()[:15]  # its limit; as in the role `fencing`
         controllers = {
             node: processes.Controller(node, f"{lab.name}-{node}", own.address, own.port or 0, user, password)
             for node, own in section.nodes.items()
