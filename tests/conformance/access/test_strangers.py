@@ -1,5 +1,7 @@
 """Nobody gets in without a credential, and nobody reads along."""
 
+import json
+
 import pytest
 
 from tests.conformance.lab import Lab
@@ -51,3 +53,13 @@ def test_a_redirect_of_a_web_server_keeps_the_clients_address(lab: Lab, subject:
     secure = frontend(lab, "secure").removesuffix(":443")
     for site in (secure, secure.replace("https", "http")):
         assert curl(lab, f"{site}/folder", "-o/dev/null", "-w%{redirect_url}") == f"{site}/folder/"
+
+
+def test_a_labs_controller_obeys_nobody_without_the_secret(lab: Lab, subject: Subject) -> None:
+    if subject.service.name != "pacemaker":
+        pytest.skip("it has no controllers")
+    for device in json.loads(lab.stack.on("n1", "cat /etc/cluster/fencing/node.json"))["devices"]:
+        own = device["params"]
+        request = f"-I lanplus -H {own['ip']} -p {own['ipport']} -U {own['username']} -R 1 chassis power status"
+        assert "is on" in lab.stack.on("n1", f"{own['ipmitool_path']} -C 3 {request}")
+        assert "Unable to establish" in lab.stack.on("n1", f"ipmitool -C 0 -P any {request} 2>&1; true")
