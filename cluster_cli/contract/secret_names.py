@@ -8,6 +8,7 @@ SSH_AUTHORITIES = {"host": "ssh_host_authority", "user": "ssh_user_authority"}
 OPERATOR_KEY = "operator_key"  # the SSH key with which the control machine logs in to the nodes it created
 MACHINE_OWNER = "machine_owner"  # the mark of the cluster's virtual machines is derived from it
 TLS_ROOT, TLS_ISSUING = "tls_root_authority", "tls_issuing_authority"
+SLURM_TOKEN_KEY, SLURM_USER = "slurm_token_key", "slurm_user"
 ACME_ACCOUNT = "acme_account"  # the beginning of the names; see acme.py
 
 RECOVERY_KEY = "backup_recovery"  # decrypts the backups of the topology and the secrets; no node has this key

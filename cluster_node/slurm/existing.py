@@ -30,8 +30,7 @@ def conflicts(users: dict[str, int]) -> Iterator[str]:
                     yield f"the {kind} {name} has the ID {other}"
                 break
             with suppress(KeyError):
-                if (owner := by_id(uid)[0]) != f"{name[:25]}.former":  # see users.py
-                    yield f"the ID {uid} belongs to the {kind} {owner}"
+                yield f"the ID {uid} belongs to the {kind} {by_id(uid)[0]}"
 
 
 def runs_jobs() -> bool:
@@ -69,6 +68,12 @@ def endangered_jobs(config: str, wanted: dict[str, list[str]]) -> dict[str, obje
     return jobs
 
 
+def moving_users(users: dict[str, int]) -> list[str]:
+    """Return the users who are being removed, or who return."""
+    marks = {True: f"former {USER_MARK}", False: USER_MARK}
+    return [it.pw_name for it in pwd.getpwall() if it.pw_gecos == marks[it.pw_name in users]]
+
+
 def jobs_of_leaving(users: dict[str, int]) -> list[list[str]]:
     """Return the ID and user of each job whose user is being removed. Without a controller, there are none."""
     ids = [str(it.pw_uid) for it in pwd.getpwall() if it.pw_gecos == USER_MARK and it.pw_name not in users]
@@ -89,6 +94,7 @@ def main() -> None:
         "state": "".join(re.findall(r"(?m)^StateSaveLocation=(.*)$", own)) if controls else "",
         "runs_jobs": bool(own) and runs_jobs(),
         "jobs": endangered_jobs(own, partitions) if partitions and own and is_controller else {},
+        "moving_users": moving_users(json.loads(sys.argv[1])) if partitions and is_controller else [],
         "jobs_of_leaving": jobs_of_leaving(json.loads(sys.argv[1])) if partitions and is_controller else [],
     }
     print(json.dumps(report))

@@ -12,13 +12,10 @@ from pathlib import Path
 
 from cluster_node.base.commands import command_output, run
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.files import write_atomically
 from cluster_node.base.waiting import wait_for
 from cluster_node.slurm.tools import Row, call
 
 COMMENT, FORMER_COMMENT = "cluster Slurm user", "former cluster Slurm user"
-SUFFIX = ".former"
-FORMER_USERS = "/etc/slurm/former-users"  # the daemons remember names, so they restart when this file changes
 Change = tuple[str, Callable[[], object]]
 
 
@@ -57,8 +54,6 @@ def changes(request: Row) -> Iterator[Change]:
     accounts = {account.pw_name: account for account in pwd.getpwall()}
     for name, uid in request["users"].items():
         home, account = Path(request["home"], name), accounts.get(name)
-        if not account and (account := accounts.pop(former_name(name), None)):
-            yield f"give {name} their name back", partial(run, "usermod", f"--login={name}", account.pw_name)
         if not account:
             yield f"create the user {name}", partial(create, name, uid, home)
         elif account.pw_gecos not in (COMMENT, FORMER_COMMENT):
@@ -69,25 +64,18 @@ def changes(request: Row) -> Iterator[Change]:
         if request["makes_homes"] and not home.exists():
             yield f"create {home}", partial(create_home, home, uid)
     for name, account in accounts.items():
-        if account.pw_gecos in (COMMENT, FORMER_COMMENT) and name not in request["users"]:
-            needs_name = request["checks_tokens"] and not name.endswith(SUFFIX)
-            if account.pw_gecos == COMMENT or needs_name:
-                yield f"lock the user {name}, and end their processes", partial(lock, account, needs_name)
+        if account.pw_gecos == COMMENT and name not in request["users"]:
+            yield f"lock the user {name}, and end their processes", partial(lock, account)
 
 
-def former_name(name: str) -> str:
-    """Return the name of a former user on a controller. It has at most 32 characters."""
-    return name[: 32 - len(SUFFIX)] + SUFFIX
-
-
-def lock(account: pwd.struct_passwd, renames: bool) -> None:
-    """Lock an account, and end its processes. Slurm accepts a token as long as the name in it has an account."""
+def lock(account: pwd.struct_passwd) -> None:
+    """Lock an account, and end its processes."""
     name, uid = account.pw_name, str(account.pw_uid)
     run("usermod", "--expiredate=1", name)
     wait_for(
         lambda: not command_output("pkill", "-KILL", "--echo", "-U", uid), 60, f"processes of {name} do not end"
     )
-    run("usermod", f"--comment={FORMER_COMMENT}", *([f"--login={former_name(name)}"] if renames else []), name)
+    run("usermod", f"--comment={FORMER_COMMENT}", name)
 
 
 def former_ids() -> list[str]:
@@ -114,8 +102,6 @@ def main() -> None:
     try:
         for _, make in needed if applies else ():
             make()
-        if applies and needed and request["checks_tokens"] and (former_ids() or os.path.exists(FORMER_USERS)):
-            write_atomically(FORMER_USERS, " ".join(former_ids()))
     except (RefusedError, OSError) as error:
         sys.exit(f"the users of Slurm could not be changed: {error}")
     print(json.dumps({"actions": [], "diff": "\n".join(text for text, _ in needed)}))

@@ -59,16 +59,19 @@ def check(topology: Topology, answers: NodeOutputs, _: ValidSecrets) -> None:
 
 def losses(topology: Topology, answers: NodeOutputs) -> tuple[Loss, ...]:
     """Return the changes that would end jobs."""
-    return (*partition_losses(topology, answers), *user_losses(answers))
+    return (*partition_losses(topology, answers), *user_losses(topology, answers))
 
 
-def user_losses(answers: NodeOutputs) -> Iterator[Loss]:
-    """Yield a loss for each removed user who has jobs."""
+def user_losses(topology: Topology, answers: NodeOutputs) -> Iterator[Loss]:
+    """Yield a loss for each removed user who has jobs. With the REST API, each such change ends all tokens."""
     rows = {(job, user) for answer in answers.values() for job, user in answer.get("jobs_of_leaving", ())}
-    for user in sorted({user for _, user in rows}):
+    users, has_tokens = (topology.slurm.users, bool(topology.slurm.rest)) if topology.slurm else ({}, False)
+    for user in sorted({user for answer in answers.values() for user in answer.get("moving_users", ())}):
         jobs = sorted(job for job, owner in rows if owner == user)
-        text = f"is removed, which would end {count(len(jobs), 'job')}: {', '.join(jobs[:SHOWN_JOBS])}"
-        yield Loss(f"slurm.users.{user}", text, "keep the user until the jobs have ended")
+        ended = [f"{count(len(jobs), 'job')} ({', '.join(jobs[:SHOWN_JOBS])})"] * bool(jobs)
+        if ended := ended + ["the tokens of all users"] * has_tokens:
+            text = f"{'returns' if user in users else 'is removed'}, which would end {' and '.join(ended)}"
+            yield Loss(f"slurm.users.{user}", text, "keep the user until the jobs have ended" * bool(jobs))
 
 
 def partition_losses(topology: Topology, answers: NodeOutputs) -> Iterator[Loss]:

@@ -6,6 +6,7 @@ from cluster_cli.base.keys import hexadecimal_key
 from cluster_cli.contract.declarations import RestartableUnit, SecretDeclaration, SystemAccount
 from cluster_cli.contract.kernels import CONTAINERS, KernelNeed
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
+from cluster_cli.contract.secret_names import SLURM_TOKEN_KEY, SLURM_USER
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.slurm.alerts import alerts
 from cluster_cli.services.slurm.holdings import holdings
@@ -18,7 +19,7 @@ from cluster_cli.services.slurm.variables import compute_vars, controller_vars, 
 from cluster_cli.topology.model import Topology
 from cluster_node.slurm.tools import DUMPS, MAIL_QUEUE, METRIC, METRICS_FILE
 
-REPORTER, MUNGE_KEY, TOKEN_KEY = "cluster-slurm-metrics", "slurm_munge_key", "slurm_token_key"
+REPORTER, MUNGE_KEY = "cluster-slurm-metrics", "slurm_munge_key"
 MAIL_TIMER = "cluster-slurm-mail.timer"
 REST_TLS = "cluster-slurm-rest"
 DAEMONS = ("slurmd", REST_TLS, "slurmrestd", "slurmctld", "slurmdbd")
@@ -111,11 +112,23 @@ SLURM = Service(
             leak_hint="drain the compute nodes, change it in secrets.yml, and run `cluster up --full`",
         ),
         SecretDeclaration(
-            TOKEN_KEY,
+            SLURM_TOKEN_KEY,
             "signs the tokens of Slurm's REST API",
             hexadecimal_key,
-            lambda topology: [TOKEN_KEY] if topology.slurm and topology.slurm.rest else [],
+            lambda topology: [SLURM_TOKEN_KEY] if topology.slurm and topology.slurm.rest else [],
             stages=(NAME,),
+        ),
+        SecretDeclaration(
+            f"{SLURM_USER}.<account>",
+            "changes the key of Slurm's tokens when the user <account> is removed",
+            hexadecimal_key,
+            lambda topology: [
+                f"{SLURM_USER}.{user}"
+                for user in (topology.slurm.users if topology.slurm and topology.slurm.rest else ())
+            ],
+            stages=(NAME,),
+            why_not_rotatable="it opens nothing by itself",
+            leak_hint=f"rotate {SLURM_TOKEN_KEY}",
         ),
     ),
     alerts=alerts,

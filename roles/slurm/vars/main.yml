@@ -8,7 +8,6 @@ __slurm_user_request:
   users: "{{ dict(slurm_users | zip(slurm_users.values() | map(attribute='uid'))) }}"
   home: "{{ slurm_home }}"
   home_is_mounted: "{{ slurm_home_is_mounted }}"
-  checks_tokens: "{{ slurm_node in slurm_controllers }}"
   makes_homes: "{{ slurm_mpi_config | length > 0 }}"
 
 __slurm_files:

@@ -1,7 +1,6 @@
 ---
 __slurm_controller_command: /usr/bin/python3 -IB /usr/local/lib/cluster/slurm
 __slurm_controller_token_key: /etc/slurm/token.key
-__slurm_controller_token_files: ["{{ __slurm_controller_token_key }}", /etc/slurm/former-users]
 __slurm_controller_tls_files: [/etc/slurm/rest-tls.conf, /etc/systemd/system/cluster-slurm-rest.service]
 __slurm_controller_mail_state: "{{ 'present' if slurm_controller_mail else 'absent' }}"
 __slurm_controller_mail_password: >-
@@ -15,7 +14,7 @@ __slurm_controller_files:
     mode: '0600'
     secret: true
   - path: "{{ __slurm_controller_token_key }}"
-    content: "{{ lookup('cluster.core.secret', 'slurm_token_key') if slurm_controller_rest else '' }}"
+    content: "{{ lookup('cluster.core.slurm_token_key', *slurm_users) if slurm_controller_rest else '' }}"
     state: "{{ 'present' if slurm_controller_rest else 'absent' }}"
     owner: slurm
     group: slurm

@@ -238,7 +238,7 @@ def slurm(lab: Lab) -> None:
     assert request(lab.stack.on("n3", "scontrol token username=researcher").strip().partition("=")[2]) == "200"
     assert lab.stack.on("n3", "stat -c %u /srv/files/leaver") == "20002\n"
     edit(lab, "slurm.users.leaver", {"uid": 20002})
-    apply(lab, "slurm")
+    apply(lab, "slurm", accept="slurm.users.leaver")
     assert lab.stack.on("n1", "id -u leaver") == "20002\n"
 
 
