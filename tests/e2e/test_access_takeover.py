@@ -24,6 +24,7 @@ name: e2e-access
 provider: podman
 network: {{subnet: 10.89.120.0/24}}
 hardening: {{enabled: false}}
+system: {{packages: [mariadb-client]}}
 nodes: {{lb1: {{}}, lb2: {{}}, app1: {{}}, db1: {{}}, db2: {{}}}}
 load_balancers:
   edge:
