@@ -150,6 +150,7 @@ def test_the_balancers_agree_over_tls_and_keep_the_choice_at_a_reload(old):
 
 def test_memcached_and_the_shares_follow_with_consent(old):
     (old.folder / "topology.yml").write_text(TOPOLOGY)
+    old.on("app1", "echo file >/srv/uploads/file")
     run(old.folder, "up --accept-loss caches.pages --accept-loss shares")
     assert old.on("app1", "cat /srv/uploads/file") == "file\n"
     assert "CACHE_PAGES_PASSWORD=" in old.on("app1", "cat /etc/cluster/applications/shop/settings.env")
