@@ -30,8 +30,8 @@ Interfaces of machines:
   lacks: [taking over from NetworkManager or netplan on a machine]
 LVS:
   page: lvs
-  uses: Debian 12, with one network. On directors and at the ends of tunnels, only the syntax of the firewall's rules is checked.
-  lacks: [a running firewall on these nodes, several networks]
+  uses: Debian 12, with one network. All three modes also run behind the firewall, in QEMU.
+  lacks: [a failover with the firewall, several networks]
 Delayed replicas:
   page: databases
   uses: Nodes with Debian 12's MariaDB, and with MySQL. A restart without the primary ran only with bare servers of MariaDB 10.11 and 11.8.
@@ -107,7 +107,7 @@ Fencing:
     - a change or the removal of `sbd`
 DRBD:
   page: drbd
-  uses: user-mode-linux, with ext4 and without the firewall.
+  uses: user-mode-linux, with ext4. With the firewall, in QEMU, only the replication is tested.
   lacks:
     - "`cluster upgrade`"
     - "`cluster node replace`"
@@ -119,8 +119,8 @@ DRBD:
   awaits: {drill/drbd: a drain and the backup that needs no file set}
 IPsec:
   page: firewall
-  uses: The paths of a SAN, in user-mode-linux.
-  lacks: [the members of OpenSearch, turning it on under a running DRBD]
+  uses: The paths of a SAN, in user-mode-linux. DRBD and a SAN behind the firewall, in QEMU.
+  lacks: [the members of OpenSearch, turning it on under a running DRBD, a failover of DRBD]
 Mounts:
   page: disks
   uses: Debian 12 in user-mode-linux.
@@ -129,7 +129,7 @@ Mounts:
 SAN:
   page: san
   uses: >-
-    Debian 12 in user-mode-linux, with the cluster's own target and ext4, and without the firewall. Pacemaker fences a node with sbd, and
+    Debian 12 in user-mode-linux, with the cluster's own target and ext4; with the firewall, only in one test in QEMU. Pacemaker fences a node with sbd, and
     registers its members' keys. The test locks a node out by calling `fence_mpath` itself.
   lacks:
     - an existing array
@@ -181,7 +181,7 @@ Hadoop:
   lacks: [Apache's archive, existing machines, "`cluster upgrade`", files with erasure coding, blocks that move to another disk,
           your own realm, jobs of MapReduce with Kerberos and under their owners' accounts]
   awaits:
-    drill/hadoop: changes of settings, backups of the metadata, and Spark with Kerberos
+    drill/hadoop: changes of settings, and backups of the metadata
     drill/hadoop_data: new directories, and backups of the files
     conformance/hadoop: most drills, and changes of nodes other than DataNodes
 Tuning:
