@@ -3,7 +3,17 @@
 GROUPS = {
     "Set up and change a cluster": ("init", "adopt", "validate", "plan", "up", "upgrade", "bundle", "lab", "down"),
     "Test and measure": ("verify", "rehearse", "drill", "bench", "tune"),
-    "Look at a cluster": ("status", "logs", "report", "history", "alerts", "forecast", "graph", "list"),
+    "Look at a cluster": (
+        "status",
+        "logs",
+        "report",
+        "history",
+        "alerts",
+        "dashboards",
+        "forecast",
+        "graph",
+        "list",
+    ),
     "Work on nodes": ("node", "disk", "ssh", "exec", "trust", "runners"),
     "Many clusters": ("fleet",),
     "Databases and failover": ("db", "switchover", "failover", "rejoin", "recover", "site"),

@@ -1,4 +1,4 @@
-"""The dashboards that services declare. `make docs` writes them as JSON files into the role `grafana`."""
+"""The dashboards that services declare."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace

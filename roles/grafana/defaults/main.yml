@@ -13,7 +13,7 @@ grafana_cluster: cluster
 grafana_interval_seconds: 15
 # Prometheus servers, each as {name, url}. The first is the default data source.
 grafana_sources: []
-# Dashboards to install, as names of files in files/dashboards. `overview` is the home page.
+# Names of the dashboards to install. `overview` is the home page.
 grafana_dashboards: [overview, nodes]
 # Grafana package repository, in the same format as a base_repositories entry. Empty if the node can already install Grafana.
 grafana_repository: {}

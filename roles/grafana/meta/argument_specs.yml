@@ -40,7 +40,7 @@ argument_specs:
       grafana_dashboards:
         type: list
         elements: str
-        description: Dashboards to install, as names of files in files/dashboards.
+        description: Names of the dashboards to install.
       grafana_repository:
         type: dict
         description: >-

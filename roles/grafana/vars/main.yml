@@ -18,10 +18,9 @@ __grafana_check_json: python3 -I -m json.tool %s /dev/null
 # The files of all dashboards. Dashboards that are not selected are removed.
 __grafana_dashboard_files: >-
   {%- set found = [] -%}
-  {%- for path in lookup('ansible.builtin.fileglob', 'dashboards/*.json', wantlist=true) | sort -%}
-  {%- set name = path | basename | splitext | first -%}
+  {%- for name, text in lookup('cluster.core.dashboards') | dictsort -%}
   {%- set _ = found.append({'path': __grafana_dashboards ~ '/' ~ name ~ '.json', 'group': __grafana_user, 'mode': '0640',
-                            'content': lookup('ansible.builtin.file', path, rstrip=false), 'validate': __grafana_check_json,
+                            'content': text, 'validate': __grafana_check_json,
                             'state': 'present' if name in grafana_dashboards else 'absent'}) -%}
   {%- endfor -%}
   {{ found }}

@@ -1,5 +1,6 @@
 """Convert a dashboard to JSON for Grafana (Grafana's documentation, "Dashboard JSON model")."""
 
+import json
 from collections.abc import Iterator
 from typing import Any
 
@@ -11,6 +12,11 @@ DATASOURCE = {"type": "prometheus", "uid": "${datasource}"}
 PANEL_TYPES = {"graph": "timeseries", "number": "stat", "table": "table", "states": "state-timeline"}
 GOOD, WARN, BAD, NEUTRAL = "green", "orange", "red", "blue"
 Json = dict[str, Any]
+
+
+def file_text(dashboard: Dashboard) -> str:
+    """Return the content of a dashboard's file."""
+    return json.dumps(to_json(dashboard), indent=1) + "\n"
 
 
 def to_json(dashboard: Dashboard) -> Json:

@@ -8,8 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from click.testing import CliRunner
 
-from cluster_cli.commands.reference import DASHBOARD_FOLDER, dashboard_files, write_dashboards
+from cluster_cli.commands.dashboards import command
 from cluster_cli.contract.dashboards import WIDTH, Dashboard, declared_dashboards
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
@@ -87,17 +88,15 @@ def test_dashboards_have_a_unique_uid() -> None:
         assert len(set(values)) == len(DASHBOARDS)
 
 
-def test_the_files_of_the_role_are_up_to_date(tmp_path: Path) -> None:
-    files = {path.name: path.read_text(encoding="utf-8") for path in DASHBOARD_FOLDER.glob("*.json")}
-    assert files == dashboard_files(), "run: make docs"
-    (tmp_path / "gone.json").write_text("{}")
-    write_dashboards(tmp_path)
-    assert {path.name for path in tmp_path.iterdir()} == set(files)
+def test_the_command_writes_the_dashboards_of_a_cluster(tmp_path: Path) -> None:
+    result = CliRunner().invoke(command, [str(tmp_path / "new"), "-C", str(GOLDEN / "monitoring.yml")])
+    written = {json.loads(Path(line).read_text(encoding="utf-8"))["uid"] for line in result.output.splitlines()}
+    assert written == {item.uid for item in DASHBOARDS if item.applies(topology("monitoring"))}
 
 
 @pytest.mark.parametrize("dashboard", DASHBOARDS, ids=lambda each: each.name)
 def test_dashboards_have_the_format_of_grafana(dashboard: Dashboard) -> None:
-    document = json.loads(dashboard_files()[f"{dashboard.name}.json"])
+    document = json.loads(grafana_json.file_text(dashboard))
     assert document["uid"] == dashboard.uid
     assert 36 <= document["schemaVersion"] <= 41, (
         "data sources have a uid since version 36, and Grafana refuses versions newer than its own"
