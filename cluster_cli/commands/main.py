@@ -7,7 +7,6 @@ import json
 import os
 import shlex
 import sys
-from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 import click
@@ -18,6 +17,7 @@ from cluster_cli.commands.closed_pipe import ignore_closed_stdout
 from cluster_cli.commands.colour import paint
 from cluster_cli.commands.corrected_line import corrected_line
 from cluster_cli.commands.on_runner import ARGUMENTS_KEY, with_runners
+from cluster_cli.commands.session import Session
 from cluster_cli.commands.suggestions import add_cluster_option
 from cluster_cli.commands.verbs import GROUPS, VERBS
 
@@ -25,22 +25,6 @@ if TYPE_CHECKING:
     from cluster_cli.base.caller import Caller
 
 COMMAND_KEY = f"{__name__}.command"  # in `context.meta`: the command line as the user gave it
-
-
-@dataclass
-class Session:
-    """The options of one invocation that affect how events and errors are printed.
-
-    Attributes:
-        cluster: The cluster as the user named it; empty if it is the default cluster.
-        remote: On a runner, the caller that stands for the control machine's terminal.
-    """
-
-    json: bool = False
-    debug: bool = False
-    plain: bool = False
-    cluster: str = ""
-    remote: "Caller | None" = None
 
 
 class Commands(click.Group):

@@ -9,7 +9,7 @@ from cluster_cli.contract.holdings import Loss
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import inspect_nodes
 from cluster_cli.operations.existing.losses import refuse_destruction
-from cluster_cli.operations.existing.services import ReplacedService
+from cluster_cli.operations.existing.replaced import ReplacedService
 from cluster_cli.operations.removed_nodes import removed_nodes
 from cluster_cli.operations.up import CONTACT, apply, contact_all
 from cluster_cli.providers.interface import RUNNING

@@ -15,7 +15,7 @@ from cluster_cli.operations.existing.consent import Consent, record_consent, req
 from cluster_cli.operations.existing.inspection import STAGE as EXISTING
 from cluster_cli.operations.existing.inspection import Inspection, inspect_nodes
 from cluster_cli.operations.existing.losses import require_accepted
-from cluster_cli.operations.existing.services import ReplacedService
+from cluster_cli.operations.existing.replaced import ReplacedService
 from cluster_cli.operations.identity import compare_with_stored_copy, confirm_before_creating
 from cluster_cli.operations.removed_nodes import postpone_removal, remove
 from cluster_cli.operations.upgrade import progress

@@ -9,9 +9,6 @@ from dataclasses import dataclass
 from pkgutil import resolve_name
 from typing import TYPE_CHECKING, Literal
 
-if TYPE_CHECKING:
-    from cluster_cli.topology.model import Topology
-
 
 @dataclass(frozen=True, kw_only=True)
 class Traits:
@@ -24,7 +21,8 @@ class Traits:
         disposable: The nodes hold nothing of value. Drills need no consent, the secrets get no stored copy, and
             `up` does not look for services in use.
         on_this_machine: The nodes use the processors of the control machine, and their traffic stays on it.
-        shares_kernel: Returns whether a node uses the kernel of the control machine, and so its clock and disk.
+        shares_kernel: Given the topology and a node, returns whether the node uses the kernel of the control
+            machine, and so its clock and disk.
         chooses_kernels: A node can have its own kernel, with `kernel: own` or because a service needs one.
         has_power_switch: The provider can cut a node's power, and start the node again.
         emulates_controllers: The provider emulates an IPMI controller for each node that Pacemaker may fence.
@@ -45,7 +43,7 @@ class Traits:
     creates_nodes: bool = False
     disposable: bool = False
     on_this_machine: bool = False
-    shares_kernel: Callable[["Topology", str], bool] = lambda _topology, _node: False
+    shares_kernel: Callable[[object, str], bool] = lambda _topology, _node: False
     chooses_kernels: bool = False
     has_power_switch: bool = False
     emulates_controllers: bool = False
@@ -59,7 +57,7 @@ class Traits:
     needs_image: bool = False
 
 
-def is_plain_container(topology: "Topology", node: str) -> bool:
+def is_plain_container(topology: object, node: str) -> bool:
     """Return whether a lab node has no kernel of its own. That depends on the services, which are loaded here."""
     return bool(resolve_name("cluster_cli.providers.containers.guests.guest:shares_kernel")(topology, node))
 

@@ -8,7 +8,7 @@ from cluster_cli.commands.colour import paint
 from cluster_cli.contract.holdings import Loss
 from cluster_cli.operations.existing import losses
 from cluster_cli.operations.existing.consent import HEADING, listed_lines
-from cluster_cli.operations.existing.services import ReplacedService
+from cluster_cli.operations.existing.replaced import ReplacedService
 
 
 def show_losses(found: Sequence[Loss]) -> None:

@@ -11,7 +11,7 @@ from cluster_cli.base.caller import Question
 from cluster_cli.commands.show.questions import answer
 
 if TYPE_CHECKING:
-    from cluster_cli.commands.main import Session
+    from cluster_cli.commands.session import Session
 
 
 class Terminal:

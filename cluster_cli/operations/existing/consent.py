@@ -9,7 +9,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.node_programs import source_path
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.existing.services import ReplacedService
+from cluster_cli.operations.existing.replaced import ReplacedService
 from cluster_cli.render.workspace import Workspace
 
 PROGRAM = source_path("cluster_node.sent.existing.accept")

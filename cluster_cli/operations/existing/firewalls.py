@@ -5,7 +5,7 @@ from ipaddress import ip_network
 from typing import Any
 
 from cluster_cli.contract.host import Host
-from cluster_cli.operations.existing.services import UNUSED_PORTS, ReplacedService
+from cluster_cli.operations.existing.replaced import UNUSED_PORTS, ReplacedService
 from cluster_cli.topology.port_ranges import common_ports
 
 STAGE = "firewall"

@@ -27,6 +27,7 @@ from cluster_cli.operations.existing import (
     services,
     start_empty,
 )
+from cluster_cli.operations.existing.replaced import ReplacedService
 from cluster_cli.operations.removed_nodes import run_on_removed_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.node_state import work
@@ -72,7 +73,7 @@ class Inspection:
         lost_stores: The stores that have backups, and that the run would start without data.
     """
 
-    replaced: tuple[services.ReplacedService, ...] = ()
+    replaced: tuple[ReplacedService, ...] = ()
     initial_data: tuple[databases.InitialData, ...] = ()
     states: Mapping[str, Any] = field(default_factory=dict)
     preparations: Mapping[str, Sequence[str]] = field(default_factory=dict)

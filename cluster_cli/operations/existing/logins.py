@@ -8,7 +8,7 @@ from functools import cache
 from cluster_cli.base.node_programs import source_path
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions
-from cluster_cli.operations.existing.services import ReplacedService
+from cluster_cli.operations.existing.replaced import ReplacedService
 from cluster_node.ssh_trust import server
 
 STAGE = "ssh_trust"

@@ -11,7 +11,8 @@ from cluster_cli.contract.declarations import Listener
 from cluster_cli.contract.service import Role
 from cluster_cli.operations.existing import services
 from cluster_cli.operations.existing.data_advice import data_advice
-from cluster_cli.operations.existing.services import STATELESS, ReplacedService
+from cluster_cli.operations.existing.replaced import ReplacedService
+from cluster_cli.operations.existing.services import STATELESS
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.model import Topology

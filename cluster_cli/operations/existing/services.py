@@ -1,21 +1,18 @@
 """Find services in use that a run would replace, stop or block, and advise how to keep each of them."""
 
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import asdict, dataclass
 from functools import partial
 from typing import Any
 
 from cluster_cli.contract.declarations import Listener
 from cluster_cli.contract.host import Host
 from cluster_cli.operations.existing.data_advice import data_advice
+from cluster_cli.operations.existing.replaced import UNUSED_PORTS, ReplacedService
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.topology.model import Topology
 from cluster_node.sent.existing.services import CONFIGS
 
-# These ports belong to Debian's default installation or to client programs. Closing them affects no service, so
-# they are not reported.
-UNUSED_PORTS = {("udp", port) for port in (68, 111, 123, 323, 546, 5353, 5355)} | {("tcp", 111), ("tcp", 5355)}
 DATABASE_PROCESSES = ("mariadbd", "mysqld")
 # On nodes with these roles, the port of an existing database server is not reported here, because databases.py
 # checks that server.
@@ -27,50 +24,6 @@ STATELESS = {*PORT_CLAIMING_PROGRAMS, "keepalived"}
 DOCKER_UNIT = "docker"
 DOCKER_PROXY = "docker-proxy"  # holds a port that a container publishes
 TIME_SERVERS = ("chrony", "chronyd", "ntpsec", "ntp", "openntpd", "systemd-timesyncd")
-
-
-@dataclass(frozen=True)
-class ReplacedService:
-    """A service that the cluster would replace, stop or block.
-
-    Attributes:
-        stage: The stage of `cluster up` that would affect the service.
-        consequence: A sentence for the user that says what would happen.
-        keep: Advice on how to keep the service.
-        ports: The affected ports.
-        files: The configuration files that would no longer be used.
-        asks: Whether the user's consent is needed.
-        stop_for_port: If a service of the cluster needs this service's port, a pair: the systemd unit to stop, and
-            the configuration file of the cluster's service. Otherwise None.
-        protocol: The protocol of `ports`: "tcp" or "udp".
-        refused: Whether `cluster up` refuses to run, even with consent, until the user has moved or stopped it.
-    """
-
-    node: str
-    service: str
-    stage: str
-    consequence: str
-    keep: str
-    ports: tuple[int, ...] = ()
-    files: tuple[str, ...] = ()
-    asks: bool = True
-    stop_for_port: tuple[str, str] | None = None
-    protocol: str = "tcp"
-    refused: bool = False
-
-    @property
-    def key(self) -> str:
-        """The id under which the node records the user's consent."""
-        return " ".join([self.stage, self.service, *map(str, self.ports), *self.files])
-
-    def __str__(self) -> str:
-        return f"{self.node}: {self.consequence}\n    to keep it: {self.keep}"
-
-    def document(self) -> dict[str, Any]:
-        """Return this service's entry in the output of `plan -o json`."""
-        entry = asdict(self)
-        del entry["stop_for_port"], entry["protocol"]
-        return entry
 
 
 def replaced(

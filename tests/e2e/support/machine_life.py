@@ -17,7 +17,8 @@ from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.keys import hexadecimal_key
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 from cluster_cli.contract.secret_names import MACHINE_OWNER
 from cluster_cli.providers.interface import Notify
 from cluster_cli.providers.lifecycle import start_nodes

@@ -5,7 +5,8 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 
 
 def test_only_a_new_authority_gets_a_warning(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

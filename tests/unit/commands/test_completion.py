@@ -5,7 +5,8 @@ from pathlib import Path
 import pytest
 from click.shell_completion import ShellComplete
 
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 
 TEXT = "name: shop\nnodes: {lb1: {}, db1: {}, db2: {}}\ndatabases: {main: {nodes: [db1, db2]}}\n"
 

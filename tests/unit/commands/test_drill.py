@@ -11,7 +11,8 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 from cluster_cli.operations.drills import catalogue, consent
 from cluster_cli.operations.drills.catalogue import Drill
 from tests.unit.providers.fake import Hypervisor

@@ -7,7 +7,8 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 from cluster_cli.operations.rolling import changes
 from cluster_cli.render.load import load
 

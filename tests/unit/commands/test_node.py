@@ -8,7 +8,8 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 from cluster_cli.operations import nodes_in_use
 from cluster_cli.operations.rolling import changes, drain, removal, traffic
 from cluster_cli.render.load import parse

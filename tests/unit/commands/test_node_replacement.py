@@ -8,7 +8,8 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import Exit
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.operations.rolling import changes, replacement
 from cluster_cli.operations.rolling.changes import Options

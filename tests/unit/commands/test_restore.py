@@ -3,7 +3,8 @@
 import pytest
 from click.testing import CliRunner
 
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 
 
 @pytest.mark.parametrize("option", ["--undo", "--delete-previous", "--discard"])

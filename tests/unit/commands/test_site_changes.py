@@ -12,7 +12,8 @@ from click.testing import CliRunner
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 from cluster_cli.control.database.sites import extra_writes
 from cluster_cli.operations import site_changes
 from cluster_cli.render.load import parse

@@ -6,7 +6,8 @@ import pytest
 from click.testing import CliRunner
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 from cluster_cli.operations import apply
 from cluster_cli.operations.existing.consent import Consent
 

@@ -9,7 +9,8 @@ import pytest
 from click.testing import CliRunner, Result
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes.ssh import CommandResult
 from cluster_cli.operations.rolling import package_upgrade, release_upgrade, replacement, turns

@@ -11,7 +11,7 @@ from cluster_cli.base import events
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations import apply
 from cluster_cli.operations.existing.consent import Consent, require_consent
-from cluster_cli.operations.existing.services import ReplacedService
+from cluster_cli.operations.existing.replaced import ReplacedService
 from cluster_cli.operations.rolling.drain import Drain, set_drained
 from cluster_cli.runs.outcome import Outcome
 from cluster_cli.runs.run import Run

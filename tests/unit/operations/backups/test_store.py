@@ -15,7 +15,8 @@ import pytest
 from click.testing import CliRunner
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import bundle, rebuild, recovery_sheet, s3, store
 from cluster_cli.render.workspace import Workspace

@@ -4,7 +4,8 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.operations.existing.services import ReplacedService, replaced
+from cluster_cli.operations.existing.replaced import ReplacedService
+from cluster_cli.operations.existing.services import replaced
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import parse
 from tests.connections import ACCESS

@@ -12,7 +12,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.service import Role
 from cluster_cli.operations.existing import servers
 from cluster_cli.operations.existing.consent import Consent, ServicesInUseError, require_consent
-from cluster_cli.operations.existing.services import ReplacedService
+from cluster_cli.operations.existing.replaced import ReplacedService
 from cluster_cli.render.load import parse
 from cluster_cli.services import SERVICES
 from cluster_node.sent.existing import servers as probe

@@ -10,7 +10,8 @@ from cluster_cli.base.errors import Exit
 from cluster_cli.base.paths import ClusterPaths
 from cluster_cli.contract.connection import Access
 from cluster_cli.operations.existing.consent import Consent, ServicesInUseError, require_consent
-from cluster_cli.operations.existing.services import ReplacedService, replaced
+from cluster_cli.operations.existing.replaced import ReplacedService
+from cluster_cli.operations.existing.services import replaced
 from cluster_cli.render.hosts import render
 from cluster_cli.render.load import load
 

@@ -14,7 +14,7 @@ from rich.console import Console
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.commands.forecast import command
-from cluster_cli.commands.main import Session
+from cluster_cli.commands.session import Session
 from cluster_cli.commands.show.forecast import forecast_text
 from cluster_cli.contract.connection import Access
 from cluster_cli.nodes import monitoring

@@ -7,7 +7,8 @@ from click.testing import CliRunner
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.keys import hexadecimal_key
-from cluster_cli.commands.main import Session, cluster
+from cluster_cli.commands.main import cluster
+from cluster_cli.commands.session import Session
 from cluster_cli.commands.show.secrets import rotation_note, secrets_document
 from cluster_cli.contract.declarations import SecretDeclaration
 from cluster_cli.operations import rotation
