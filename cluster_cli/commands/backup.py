@@ -161,7 +161,6 @@ def dump(
 @click.option(
     "-w",
     "--write",
-    "--to",
     "target",
     type=click.Path(dir_okay=False, path_type=Path),
     help="Write to this new file instead of the terminal. Only you can read the file.",

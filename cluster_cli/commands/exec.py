@@ -8,7 +8,7 @@ import click
 from click.core import ParameterSource
 
 from cluster_cli.commands.colour import paint
-from cluster_cli.commands.options import RenamedOption, cluster_option, node_option, output_option
+from cluster_cli.commands.options import cluster_option, node_option, output_option
 
 
 @click.command(name="exec", short_help="Run a command on all nodes or on selected nodes.")
@@ -17,9 +17,7 @@ from cluster_cli.commands.options import RenamedOption, cluster_option, node_opt
 @click.option(
     "-g",
     "--role",
-    "--group",
     "group",
-    cls=RenamedOption,
     metavar="ROLE",
     default="all",
     show_default=True,

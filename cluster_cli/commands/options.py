@@ -50,15 +50,6 @@ class StageChoice(LazyChoice):
         return value if is_valid_name else super().convert(value, param, ctx)
 
 
-class RenamedOption(click.Option):
-    """An option that still accepts its old name, but hides it in the help. Declare the old name last."""
-
-    def get_help_record(self, ctx: click.Context) -> tuple[str, str] | None:
-        """Return the option's names, without the old name, and its help text."""
-        record = super().get_help_record(ctx)
-        return record and (record[0].replace(f", {self.opts[-1]}", ""), record[1])
-
-
 def stage_names() -> list[str]:
     """Return the names of all stages."""
     from cluster_cli.render.stages import STAGES

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Literal
 import click
 
 from cluster_cli.commands.database_options import dry_run_option
-from cluster_cli.commands.options import RenamedOption, cluster_option, output_option, plain_option, yes_option
+from cluster_cli.commands.options import cluster_option, output_option, plain_option, yes_option
 
 if TYPE_CHECKING:
     from cluster_cli.control.backup_nodes import Selection
@@ -68,9 +68,7 @@ if TYPE_CHECKING:
 @click.option("--undo", "undo", is_flag=True, help="Put back the data that an earlier restore replaced.")
 @click.option(
     "--delete-previous",
-    "--confirm",
     "delete_previous",
-    cls=RenamedOption,
     is_flag=True,
     help="Delete the data that an earlier restore replaced. After that, you cannot use --undo.",
 )

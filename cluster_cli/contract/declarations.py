@@ -179,8 +179,7 @@ class RestartableUnit:
 class SystemAccount:
     """The Unix account of a server. No operator may have its name, or they would own the server's data and keys.
 
-    Do not add the account of a server that earlier releases set up, because valid topologies would become invalid.
-    The role `access` refuses each name that a system account has on a node.
+    The role `access` also refuses each name that a system account has on a node.
 
     Attributes:
         section: The section of the topology that sets up the server.

@@ -172,7 +172,7 @@ def test_the_topology_and_secrets_are_restored(backups: Backups, tmp_path: Path)
     assert after == before
     sheet, wrong = tmp_path / "sheet", tmp_path / "wrong"
     backups.cli("backup", "keys", "--print", code=2)
-    backups.cli("backup", "keys", "--print", "--to", str(sheet))
+    backups.cli("backup", "keys", "--print", "--write", str(sheet))
     assert stat.S_IMODE(sheet.stat().st_mode) == 0o600
     assert "are correct" in backups.cli("backup", "keys", "--check", str(sheet)).out
     key = before["backup_recovery"].value
@@ -201,7 +201,7 @@ def test_files_of_nodes_are_restored(backups: Backups, tmp_path: Path) -> None:
     assert "kept aside" in backups.cli("restore", "site", "--to", "cluster", "--yes", code=1).err
     backups.cli("restore", "site", "--undo", "--yes")
     assert {node: backups.stack.on(node, DIGESTS).strip() for node in digests} == changed
-    backups.cli("restore", "site", "--confirm", "--yes")
+    backups.cli("restore", "site", "--delete-previous", "--yes")
 
 
 def own_files_result(result: Done) -> dict[str, Any]:
@@ -295,7 +295,7 @@ def test_a_restore_is_undone_and_confirmed(shop: Shop, backups: Backups) -> None
     result = backups.cli("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"taken back after {result['seconds']} s: {result['stages']}")
     assert shop.ids_per_node("kept") == [{1}] * len(shop.nodes)
-    backups.cli("restore", "main", "--confirm", "--yes")
+    backups.cli("restore", "main", "--delete-previous", "--yes")
     assert backups.stack.on("db1", "ls -d /var/lib/mysql?* || true").strip() == ""
     backups.stack.settle()
 
@@ -323,7 +323,7 @@ def test_writes_continue_while_the_last_node_receives_the_restored_data(shop: Sh
     ids = shop.ids_per_node("through")
     assert ids == [ids[0]] * len(shop.nodes)
     assert expected | since_fill <= ids[0]
-    backups.cli("restore", "main", "--confirm", "--yes")
+    backups.cli("restore", "main", "--delete-previous", "--yes")
 
 
 @only_in_drills
@@ -358,7 +358,7 @@ def test_a_node_with_damaged_data_is_restored(shop: Shop, backups: Backups) -> N
     backups.run()
     backups.cli("backup", "verify", "main")
     assert "db3 was restored separately" in backups.cli("restore", "main", "--undo", "--yes", code=2).err
-    backups.cli(*args, "--confirm", "--yes")
+    backups.cli(*args, "--delete-previous", "--yes")
     assert backups.stack.on("db3", "ls -d /var/lib/mysql?* || true").strip() == ""
     backups.stack.settle()
 
@@ -375,7 +375,7 @@ def test_a_node_with_a_lost_disk_is_restored(shop: Shop, backups: Backups) -> No
     assert shop.ids_per_node("kept_elsewhere") == [{1}] * len(shop.nodes)
     backups.cli(*args, "--undo", "--yes")
     assert shop.ids_per_node("kept_elsewhere") == [{1}] * len(shop.nodes)  # refilled from another node
-    backups.cli(*args, "--confirm", "--yes")
+    backups.cli(*args, "--delete-previous", "--yes")
     backups.stack.settle(TIMEOUT)
 
 
@@ -598,7 +598,7 @@ def test_downtime_of_a_restore(shop: Shop, backups: Backups) -> None:
     victim = min(rows)
     shop.execute(f"DELETE FROM big WHERE id = {victim}")
     if backups.stack.status()["databases"]["main"]["restore"]:
-        backups.cli("restore", "main", "--confirm", "--yes")
+        backups.cli("restore", "main", "--delete-previous", "--yes")
     query = ("--before-query", f"delete from big where id = {victim}")
     result = backups.cli("restore", "main", "--to", "cluster", *query, "--yes", "-o", "json").json
     downtime = sum(result["stages"][stage] for stage in ("fence", "exchange", "start", "open"))

@@ -295,7 +295,7 @@ def test_a_node_with_damaged_data_is_restored(shop: MysqlShop, backups: Backups)
     backups.run()
     backups.cli("backup", "verify", "main")
     assert f"{node} was restored separately" in backups.cli("restore", "main", "--undo", "--yes", code=2).err
-    backups.cli(*args, "--confirm", "--yes")
+    backups.cli(*args, "--delete-previous", "--yes")
     assert "restore" not in backups.stack.on(node, LIST_LEFTOVERS)
     backups.stack.settle(TIMEOUT)
 
@@ -334,7 +334,7 @@ def test_a_node_with_a_lost_disk_is_restored(shop: MysqlShop, backups: Backups) 
     done = cluster("up", backups.stack.folder, "--only", "database", timeout=600)
     assert done.code == 0, done
     assert shop.ids_per_node("kept_elsewhere") == [{1}] * len(NODES)  # an empty node gets a copy from another one
-    backups.cli(*args, "--confirm", "--yes")
+    backups.cli(*args, "--delete-previous", "--yes")
     backups.stack.settle(TIMEOUT)
 
 
@@ -373,7 +373,7 @@ def test_a_restored_node_has_the_current_password(shop: MysqlShop, backups: Back
         backups.cli("restore", "main", "--node", node, "--yes")
     check_restored_member(shop, backups, node)
     assert shop.ids_per_node("rotated") == [{1}] * len(NODES)
-    backups.cli("restore", "main", "--node", node, "--confirm", "--yes")
+    backups.cli("restore", "main", "--node", node, "--delete-previous", "--yes")
     backups.stack.settle(TIMEOUT)
 
 
@@ -459,7 +459,7 @@ def test_a_restore_is_undone_and_confirmed(shop: MysqlShop, backups: Backups) ->
     assert highest_number(executed_gtids(shop)) > highest_number(old_gtids), (
         "the undo did not skip the GTIDs that were assigned since the restore"
     )
-    backups.cli("restore", "main", "--confirm", "--yes")
+    backups.cli("restore", "main", "--delete-previous", "--yes")
     for node in NODES:
         assert "restore" not in backups.stack.on(node, LIST_LEFTOVERS)
     shop.execute("CREATE TABLE after_undo (id INT PRIMARY KEY)")

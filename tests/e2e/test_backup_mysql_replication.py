@@ -112,7 +112,7 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: MysqlShop, backups: 
     assert highest_number(executed_gtids(shop)) > highest_number(new_gtids), (
         "the undo did not skip the GTIDs that were assigned since the restore"
     )
-    backups.cli("restore", "main", "--confirm", "--yes")
+    backups.cli("restore", "main", "--delete-previous", "--yes")
     shop.execute("INSERT INTO kept (id, writer, sequence, payload) VALUES (3, 0, 1, '')")
     wait_for("the new row to reach the replica", lambda: shop.ids_per_node("kept") == [{3}, {3}], TIMEOUT)
     backups.run("--full")
@@ -137,7 +137,7 @@ def test_a_replica_with_damaged_data_is_restored(shop: MysqlShop, backups: Backu
     backups.stack.on("db2", CHECK_FROM_BACKUP)
     backups.cli(*RESTORE_ARGS, "--undo", "--yes")  # db2 might not replicate after this, so it is cloned next
     backups.cli("rejoin", "db2", "--clone", "--yes")
-    backups.cli(*RESTORE_ARGS, "--confirm", "--yes")
+    backups.cli(*RESTORE_ARGS, "--delete-previous", "--yes")
     backups.stack.settle(TIMEOUT)
     backups.run("--full")
     backups.cli("backup", "verify", "main")
@@ -161,7 +161,7 @@ def test_a_killed_restore_of_a_replica_is_finished_or_undone(
     shop.execute(f"INSERT INTO {table} VALUES (2)")
     wait_for("the new row to reach both nodes", lambda: shop.ids_per_node(table) == [{1, 2}] * len(NODES), TIMEOUT)
     if backups.stack.status()["databases"]["main"]["restore"]:
-        backups.cli(*RESTORE_ARGS, "--confirm", "--yes")
+        backups.cli(*RESTORE_ARGS, "--delete-previous", "--yes")
 
 
 def test_a_former_primary_fetches_its_own_transactions(shop: MysqlShop, backups: Backups) -> None:
@@ -177,7 +177,7 @@ def test_a_former_primary_fetches_its_own_transactions(shop: MysqlShop, backups:
         backups.stack.on("db1", WIPE_DATA)
         backups.cli("restore", "main", "--node", "db1", "--yes")
     assert shop.ids_per_node("own") == [{1, 2}] * len(NODES)
-    backups.cli("restore", "main", "--node", "db1", "--confirm", "--yes")
+    backups.cli("restore", "main", "--node", "db1", "--delete-previous", "--yes")
     backups.cli("switchover", "main", "--to", "db1", "--yes")
     backups.stack.settle(TIMEOUT)
 

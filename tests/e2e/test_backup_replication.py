@@ -95,7 +95,7 @@ def test_a_primary_is_restored_and_the_restore_undone(shop: Shop, backups: Backu
     undone = backups.cli("restore", "main", "--undo", "--yes", "-o", "json").json
     print(f"{kind}: taken back after {undone['seconds']} s: {undone['stages']}")
     assert shop.ids_per_node(table) == [set(), set()]
-    backups.cli("restore", "main", "--confirm", "--yes")
+    backups.cli("restore", "main", "--delete-previous", "--yes")
     backups.run("--full")
     backups.cli("backup", "verify", "main")
     marker_counts = [len(Backups(backups.stack, node).ids("restored")) for node in ("bak1", "bak2")]
@@ -107,7 +107,7 @@ def test_a_replica_with_damaged_data_is_restored(shop: Shop, backups: Backups) -
     """The data directory is a mount point. No write is lost. Restores of the primary are refused."""
     wait_for("a full backup", lambda: backups.ids("full"), TIMEOUT, every=1)
     check_replica_restore(shop, backups)
-    backups.cli(*RESTORE_ARGS, "--confirm", "--yes")
+    backups.cli(*RESTORE_ARGS, "--delete-previous", "--yes")
     backups.stack.settle(TIMEOUT)
     backups.run("--full")
     backups.cli("backup", "verify", "main")

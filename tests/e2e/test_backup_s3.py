@@ -246,7 +246,7 @@ def test_an_unreachable_bucket_is_reported_before_a_recovery(
     site: Site, tmp_path: Path, fault: Callable[[ObjectStore], AbstractContextManager[None]]
 ) -> None:
     sheet, folder = tmp_path / "sheet", tmp_path / "new"
-    site.backups.cli("backup", "keys", "--print", "--to", str(sheet))
+    site.backups.cli("backup", "keys", "--print", "--write", str(sheet))
     with fault(site.store):
         done = cluster("up", folder, "--restore-from", REPOSITORY, "--recovery-sheet", sheet)
     print(f"reported after {done.seconds:.0f} s: {done.err}")

@@ -106,7 +106,7 @@ def test_a_lost_control_plane_is_rebuilt_from_its_backup(kube: Kube) -> None:
 
 def test_everything_is_rebuilt_from_the_repository_and_the_sheet(kube: Kube, tmp_path: Path) -> None:
     sheet, store, folder = tmp_path / "sheet", tmp_path / "store", kube.stack.folder
-    kube.run("backup", "keys", "--print", "--to", sheet)
+    kube.run("backup", "keys", "--print", "--write", sheet)
     source = f"kube-recovery-bak1:{kube.stack.workspace.host('bak1').vars['backup_store']}"
     subprocess.run(kube.stack.lab.engine.argv("cp", source, str(store)), check=True)
     assert cluster("down", folder, "--yes").code == 0

@@ -118,7 +118,7 @@ def test_a_change_that_fails_its_health_check_is_undone(site: Site) -> None:
 
 
 def test_a_new_control_machine_needs_no_backup_node(site: Site, tmp_path: Path) -> None:
-    run_ok("backup", "keys", "--print", "--to", sheet := tmp_path / "sheet", "-C", site.folder)
+    run_ok("backup", "keys", "--print", "--write", sheet := tmp_path / "sheet", "-C", site.folder)
     other_env = {name: str(tmp_path / name) for name in ("XDG_STATE_HOME", "XDG_CONFIG_HOME")}
     source = ("--from", f"{machines.USER}@{site.machines.addresses['two']}", "--ssh-key", site.machines.key)
     run_ok("init", folder := tmp_path / "fetched", *source, "--recovery-sheet", sheet, env=other_env)

@@ -429,7 +429,7 @@ def test_the_history_of_metrics_is_restored(lab: Stack) -> None:
     assert "systemctl stop prometheus" in run("restore", "history", "--to", "cluster", "--yes", code=1)
     lab.on("mon1", "systemctl stop prometheus; find /var/lib/prometheus/metrics2 -mindepth 1 -delete")
     run("restore", "history", "--to", "cluster", "--yes")
-    run("restore", "history", "--confirm", "--yes")
+    run("restore", "history", "--delete-previous", "--yes")
     lab.on("mon1", "systemctl start prometheus")
     wait_for(
         "the status to report no problems after Prometheus was started",

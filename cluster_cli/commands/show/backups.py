@@ -193,8 +193,7 @@ def stored_lines(runs: Sequence[Document]) -> Iterator[str]:
         if result.get("new") is False:
             yield f"{node}: the topology and secrets are unchanged since {result['id']}"
             continue
-        # Until the next `up`, a node may have an older program, which reports only the ids of file backups.
-        for backup in result.get("copies") or [{"id": name} for name in result.get("ids", ())] or [result]:
+        for backup in result.get("copies") or [result]:
             sizes = f": {format_size(backup['bytes'])}" if "bytes" in backup else ""
             sizes += f", {format_size(backup['stored'])} added to the repository" if "stored" in backup else ""
             yield f"{node}: stored {backup['id']}{sizes}"

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from itertools import pairwise
 from pathlib import Path
 
+from cluster_cli.base.topology_file import read_text
 from cluster_cli.render.designs import KEY, KEY_LINE, merged_file
 
 FOLDER = ".design"
@@ -40,6 +41,6 @@ def design_contents(topology: Path, referenced: Iterable[Path]) -> dict[str, byt
     contents = {str(stored(path)): path.read_bytes() for path in (*merged.designs, *outside)}
     for file, design in pairwise((real(topology), *merged.designs)):
         line = f"{KEY}: {json.dumps(os.path.relpath(stored(design), stored(file).parent))}"
-        text = file.read_text(encoding="utf-8-sig")
+        text = read_text(file)
         contents[str(stored(file))] = KEY_LINE.sub(line.replace("\\", "\\\\"), text).encode()
     return contents

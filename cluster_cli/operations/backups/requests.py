@@ -30,8 +30,7 @@ def run_request(
     for _ in range(MAX_ATTEMPTS):
         write_request(host, FILE_NAMES[verb].format(database), request)
         outcome = run_unit(host, verb, database, notify)
-        # A node with an older version of the job does not echo the request, so its result is accepted unchecked.
-        if not outcome["ok"] or outcome["result"].pop("request", request) == request:
+        if not outcome["ok"] or outcome["result"].pop("request") == request:
             return outcome
     reason = "the node ran another request at the same time; run the same command again"
     return {"ok": False, "why": reason, "result": None}

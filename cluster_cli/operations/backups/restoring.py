@@ -194,7 +194,7 @@ def plan_lines(plan: Mapping[str, Any]) -> tuple[str, ...]:
     """Return text lines that tell the user which backups a restore uses."""
     backups, log_count = plan["copies"], len(plan["binlogs"])
     logs_text = f", then {count(log_count, 'backup')} of binary logs" if log_count else ""
-    later = plan.get("later")  # an older version of the backup program does not send this key
+    later = plan["later"]
     extra_lines = (
         (f"not applied: {later} later backups of binary logs; --at selects a later state",) if later else ()
     )

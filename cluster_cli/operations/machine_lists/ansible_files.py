@@ -1,6 +1,5 @@
 """Load the files of an inventory with Ansible's own code. Importing this module imports Ansible, which is slow."""
 
-import codecs
 from pathlib import Path
 from typing import Any
 
@@ -11,6 +10,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultSecretsContext, get_file_vault_secret, is_encrypted
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.text import decode
 from cluster_cli.operations.machine_lists.limits import check_yaml_size, limited_host_ranges
 from cluster_cli.operations.machine_lists.notes import Report
 
@@ -34,9 +34,7 @@ class Loader(DataLoader):  # type: ignore[misc]
                 raise
             self.skipped[str(file_name)] = None
             return b"", True
-        if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-            content = content.decode("utf-16", errors="replace").encode()
-        return content.removeprefix(codecs.BOM_UTF8), may_show
+        return decode(content, "replace").encode(), may_show
 
     def load_from_file(self, file_name: str, *args: Any, **kwargs: Any) -> Any:
         """Return the data in a YAML or JSON file. Raises TooLarge if it expands to too much."""

@@ -16,7 +16,7 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.events import RunSummary, TopologyApplied
 from cluster_cli.base.locks import exclusively
 from cluster_cli.base.paths import ClusterPaths, private_directory
-from cluster_cli.base.topology_file import FILE_NAME
+from cluster_cli.base.topology_file import FILE_NAME, read_text
 from cluster_cli.operations.apply import Request, bring_up
 from cluster_cli.operations.bundles.build import build_bundle, check_bundle
 from cluster_cli.operations.down import destroy_nodes
@@ -96,7 +96,7 @@ def rehearse(request: Rehearsal) -> dict[str, Any]:
     ):
         path = folder / FILE_NAME
         unpack(old_files, folder, replacing={})
-        old = parse(path.read_text(encoding="utf-8-sig"), path).model_copy(update={"name": name})
+        old = parse(read_text(path), path).model_copy(update={"name": name})
         twin = Twin(workspace.paths.topology, path, subnet, (old, workspace.topology))
 
         # The new version is prepared first: its errors and its downloads must come before the clients start.

@@ -12,6 +12,7 @@ from typing import Any
 
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.base.topology_file import read_text
 from cluster_cli.operations.rehearsal.omissions import NODE_FIELDS, Values, delete, omit, omitted_paths
 from cluster_cli.providers.traits import CONTAINER_ENGINES
 from cluster_cli.render.designs import read_merged
@@ -154,7 +155,7 @@ class Twin:
             elsewhere = self.original.parent / name
             return str(elsewhere) if not (self.path.parent / name).exists() and elsewhere.exists() else name
 
-        tree = read_merged(self.path.read_text(encoding="utf-8-sig"), self.path).tree
+        tree = read_merged(read_text(self.path), self.path).tree
         values: Values = json.loads(json.dumps(from_file(tree, Topology, self.path, move_path).plain))
         values.pop("extends", None)
         return values

@@ -116,9 +116,9 @@ def password_names(topology: Topology) -> Iterator[str]:
 
 
 def accounts(topology: Topology) -> Iterator[SystemAccount]:
-    """Yield the account of etcd. An operator may be named `zookeeper`, because earlier releases allowed it."""
-    if any(service.engine == "etcd" for service in topology.coordination.values()):
-        yield SystemAccount("etcd", "coordination")
+    """Yield the account of each engine."""
+    for engine in sorted({service.engine for service in topology.coordination.values()}):
+        yield SystemAccount(engine, "coordination")
 
 
 def picture(topology: Topology) -> Iterator[Group]:

@@ -48,7 +48,7 @@
     restart_config: "{{ corosync_restart_files }}"
     reload: "{{ __corosync_state.reloadable }}"
     healthy: "{{ 'python3 -IB ' ~ __corosync_program ~ ' rejoined' if __corosync_state.quorum else 'corosync-cmapctl -g totem.version' }}"
-    carries: python3 -IB {{ __corosync_program }} carries
+    in_use: python3 -IB {{ __corosync_program }} carries
     catch_up: "{{ corosync_catch_up if corosync_catch_up and __corosync_state.quorum else omit }}"
     timeout: 120
     start_last: true

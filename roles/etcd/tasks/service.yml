@@ -12,7 +12,7 @@
     restart_config: ["{{ __etcd_environment }}", "{{ __etcd_drop_ins }}", "{{ etcd_authority }}"]
     healthy: python3 -IB {{ __etcd_program }} healthy
     timeout: 60
-    carries: python3 -IB {{ __etcd_program }} leads
+    in_use: python3 -IB {{ __etcd_program }} leads
 
 - name: Start the timer that defragments the data every night
   cluster.core.service_config:

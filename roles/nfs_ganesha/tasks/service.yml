@@ -7,5 +7,5 @@
     reload: false
     healthy: timeout 1 bash -c '</dev/tcp/{{ nfs_ganesha_address }}/2049'
     # This command counts the connected clients, so that the node with the clients is restarted last.
-    carries: ss -Hnt state established 'sport = :2049' | wc -l
+    in_use: ss -Hnt state established 'sport = :2049' | wc -l
     timeout: 30

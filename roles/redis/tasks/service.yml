@@ -23,7 +23,7 @@
     restart_config: ["{{ __redis_units }}/{{ __redis_server }}.service"]
     healthy: "{{ __redis_run }} sync_progress"
     catch_up: "{{ __redis_run }} sync_progress"
-    carries: "{{ __redis_run }} is_primary"
+    in_use: "{{ __redis_run }} is_primary"
     timeout: 600 # without progress
   when: __redis_serves
 

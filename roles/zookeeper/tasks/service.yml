@@ -16,7 +16,7 @@
     reload: false
     healthy: python3 -IB {{ __zookeeper_program }} healthy
     timeout: "{{ 2 * __zookeeper_copy_seconds }}" # to load its own data, and then to copy the leader's
-    carries: python3 -IB {{ __zookeeper_program }} leads
+    in_use: python3 -IB {{ __zookeeper_program }} leads
 
 - name: Start the unit that stops ZooKeeper when this member is removed from the ensemble
   cluster.core.service_config:

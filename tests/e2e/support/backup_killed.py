@@ -39,7 +39,7 @@ def check_killed_restore(
     assert shop.ids_per_node(table) == [expected] * len(shop.nodes)
     shop.execute(f"INSERT INTO {table} VALUES (3)")
     if backups.stack.status()["databases"]["main"]["restore"]:
-        backups.cli("restore", "main", "--confirm", "--yes")
+        backups.cli("restore", "main", "--delete-previous", "--yes")
     backups.run("--full")
     backups.cli("backup", "verify", "main")
     if not killed:
@@ -59,7 +59,7 @@ def check_killed_node_restore(
             backups.cli(*args, *([] if recovery == "again" else ["--undo"]), "--yes")
         ledger.wait_for(ROWS, TIMEOUT)
     if backups.stack.status()["databases"]["main"]["restore"]:
-        backups.cli(*args, "--confirm", "--yes")
+        backups.cli(*args, "--delete-previous", "--yes")
     backups.stack.settle(TIMEOUT)
     ids_per_node = shop.ids_per_node(table)
     assert ids_per_node == [ids_per_node[0]] * len(shop.nodes)

@@ -33,7 +33,7 @@ def check_rebuild(shop: Shop, backups: Backups, tmp_path: Path, monkeypatch: pyt
     expected_ids = shop.ids_per_node("lost")[0]
     acknowledged = {record.number for record in ledger.records() if record.kind == OK}
     sheet = tmp_path / "sheet"
-    backups.cli("backup", "keys", "--print", "--to", str(sheet))
+    backups.cli("backup", "keys", "--print", "--write", str(sheet))
     store = backups.surviving_repository(tmp_path / "store")
     folder = backups.stack.folder
     assert cluster("down", folder, "--yes").code == 0
@@ -56,7 +56,7 @@ def check_rebuild(shop: Shop, backups: Backups, tmp_path: Path, monkeypatch: pyt
     assert result.code == 0, result
     assert "was not changed" in result.err
     assert rebuilt.ids_per_node("lost") == [expected_ids] * len(shop.nodes)
-    backups.cli("restore", "main", "--confirm", "--yes")
+    backups.cli("restore", "main", "--delete-previous", "--yes")
     backups.run("--full")
     backups.cli("backup", "verify", "main")
     assert "are correct" in backups.cli("backup", "keys", "--check", str(sheet)).out

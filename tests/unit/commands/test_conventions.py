@@ -51,17 +51,8 @@ def test_common_options_have_the_same_short_name(name: str) -> None:
     assert "--node" not in found or found["--node"].metavar == "NODE"
 
 
-@pytest.mark.parametrize(
-    ("name", "usual", "old"),
-    [
-        ("exec", "--role", "--group"),
-        ("bundle", "--force", "--replace"),
-        ("backup keys", "--write", "--to"),
-        ("restore", "--delete-previous", "--confirm"),
-    ],
-)
-def test_old_spellings_are_aliases(name: str, usual: str, old: str) -> None:
-    assert options(name)[usual] is options(name)[old]
+def test_both_documented_spellings_replace_a_bundle() -> None:
+    assert options("bundle")["--force"] is options("bundle")["--replace"]
 
 
 def test_backup_list_is_the_same_as_backups_also_with_runners() -> None:

@@ -187,7 +187,7 @@ def test_keys_are_not_printed_to_a_pipe(workspace: Workspace, tmp_path: Path) ->
     assert refused.exit_code == 2
     valid_keys = recovery_sheet.current_keys(workspace)
     assert not any(key in refused.output for key in valid_keys.values())
-    result = CliRunner().invoke(keys, [*args, "--to", str(tmp_path / "sheet")], obj=session)
+    result = CliRunner().invoke(keys, [*args, "--write", str(tmp_path / "sheet")], obj=session)
     assert result.exit_code == 0, result.output
     assert not any(key in result.output for key in valid_keys.values())
     assert recovery_sheet.sheet_keys((tmp_path / "sheet").read_text(), "sheet") == valid_keys

@@ -6,10 +6,6 @@ from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
-from cluster_cli.contract.dashboards import declared_dashboards
-from cluster_cli.services import SERVICES
-from cluster_cli.services.monitoring.dashboards.grafana_json import file_text
-
 DOCUMENTATION = r"""
 name: dashboards
 author: the cluster maintainers
@@ -36,4 +32,9 @@ class LookupModule(LookupBase):  # type: ignore[misc]
     """See the documentation above."""
 
     def run(self, *_: Any, **__: Any) -> list[dict[str, str]]:
+        # Every run loads all lookups, and most clusters have no Grafana.
+        from cluster_cli.contract.dashboards import declared_dashboards
+        from cluster_cli.services import SERVICES
+        from cluster_cli.services.monitoring.dashboards.grafana_json import file_text
+
         return [{dashboard.name: file_text(dashboard) for dashboard in declared_dashboards(SERVICES)}]

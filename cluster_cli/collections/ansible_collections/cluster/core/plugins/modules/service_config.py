@@ -95,7 +95,6 @@ options:
       - Such a node is changed after the others. The command may print the client load of the node as a
         number. The node that prints the highest load is changed last.
     type: str
-    aliases: [carries]
   keep_running_if:
     description:
       - Shell command that succeeds if the service must not be restarted now, for example because it is a primary.
@@ -468,7 +467,7 @@ def main() -> None:
             "done_before": {"type": "str"},
             "canary": {"type": "bool", "default": False},
             "start_last": {"type": "bool", "default": False},
-            "in_use": {"type": "str", "aliases": ["carries"]},
+            "in_use": {"type": "str"},
             "keep_running_if": {"type": "str"},
             "before_restart": {"type": "str"},
             "may_restart": {"type": "str"},

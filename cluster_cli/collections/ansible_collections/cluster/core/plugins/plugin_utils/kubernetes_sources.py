@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import base64
-import codecs
 import gzip
 import hashlib
 import io
@@ -21,6 +20,7 @@ from filelock import FileLock
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir, private_directory
+from cluster_cli.base.text import decode
 from cluster_cli.base.trees import files_below
 
 PROGRAMS = ("kubeadm", "kubelet", "kubectl")
@@ -120,8 +120,7 @@ def archives(folders: Sequence[str], version: str, kinds: Sequence[str]) -> list
 def read_text(path: Path) -> str:
     """Return the text of a file in UTF-8, or in UTF-16 as PowerShell saves it. Raises ClusterError."""
     try:
-        content = path.read_bytes()
-        return content.decode("utf-16" if content[:2] in (codecs.BOM_LE, codecs.BOM_BE) else "utf-8-sig")
+        return decode(path.read_bytes())
     except (OSError, UnicodeError) as error:
         raise ClusterError(f"{path} cannot be read: {error}", hint="save it as UTF-8") from None
 
