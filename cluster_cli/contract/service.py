@@ -23,6 +23,7 @@ from cluster_cli.contract.disks import DiskClaim, DiskUse
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.frontends import ServiceFrontend
 from cluster_cli.contract.holdings import Holding
+from cluster_cli.contract.hooks import Hook
 from cluster_cli.contract.kernels import KernelNeed
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.picture import (
@@ -125,6 +126,7 @@ class Service:
         status: The service's parts of the output of `cluster status`.
         picture: Returns the service's groups of nodes for the picture and the status page, and their links.
         precheck: Checks the nodes before a run changes them.
+        hooks: The service's code for each hook, as "MODULE:NAME" below cluster_cli/control.
         needs: The names of the services that must be set up first, if the topology has them. They come earlier in
             `SERVICES`, and never run in parallel with this service.
         accounts: Returns the system accounts of the servers that a topology asks for.
@@ -179,6 +181,7 @@ class Service:
     status: tuple[Status[Any], ...] = ()
     picture: Callable[[Topology], Iterable[Group | Link]] = no_items
     precheck: Precheck | None = None
+    hooks: Mapping[Hook, str] = field(default_factory=dict)
     needs: tuple[str, ...] = ()
     accounts: Callable[[Topology], Iterable[SystemAccount]] = no_items
     data_folders: Mapping[str, str] = field(default_factory=dict)

@@ -3,8 +3,8 @@
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.control.hooks import hooks_in
 from cluster_cli.nodes import monitoring
-from cluster_cli.operations.zabbix import zabbix_alerts
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.monitoring.firing_alerts import API_PATH, PROGRAM, AlertRow, firing_alerts
 from cluster_cli.topology.monitoring import CRITICAL
@@ -26,9 +26,8 @@ def alerts_document(workspace: Workspace) -> dict[str, Any]:
 
     Raises ClusterError if neither is configured (exit 2), or if neither responds (exit 4).
     """
-    topology = workspace.topology
-    sources = {"monitoring": prometheus_alerts} if topology.monitoring or not topology.zabbix else {}
-    sources |= {"zabbix": zabbix_alerts} if topology.zabbix else {}
+    topology, others = workspace.topology, hooks_in(workspace, "alerts")
+    sources = ({"monitoring": prometheus_alerts} if topology.monitoring or not others else {}) | others
     watchers: Watchers = {}
     alerts: list[AlertRow] = []
     unknown: list[str] = []

@@ -7,11 +7,11 @@ from cluster_cli.base.caller import emit
 from cluster_cli.base.errors import Exit
 from cluster_cli.base.events import Detail, Event, TaskEnded, Uninstalled, fan_out
 from cluster_cli.contract.host import Host
+from cluster_cli.control.hooks import hooks_in
 from cluster_cli.nodes import contact, ssh
 from cluster_cli.nodes.lock.nodes import refuse_busy
 from cluster_cli.operations.additional_python import prepare_removal
 from cluster_cli.operations.up import CONTACT, contact_all
-from cluster_cli.operations.zabbix import disable_hosts
 from cluster_cli.providers.interface import Notify
 from cluster_cli.providers.loading import open_provider
 from cluster_cli.render.stages import REMOVE_STAGE, RETIRE_STAGE
@@ -21,12 +21,18 @@ from cluster_cli.runs.run import Run, record_command, record_run
 from cluster_cli.runs.runner import converge
 
 
+def deregister(workspace: Workspace) -> None:
+    """Undo what the services have registered outside the nodes."""
+    for undo in hooks_in(workspace, "before_down").values():
+        undo(workspace)
+
+
 def destroy_nodes(workspace: Workspace, notify: Notify) -> list[str]:
     """Delete the nodes, and all else that the provider created. Return their names."""
     provider = open_provider(workspace)
     with record_command(workspace, "down", {}, uses_secrets=not workspace.topology.traits.disposable):
         refuse_busy(workspace)
-        disable_hosts(workspace)
+        deregister(workspace)
         ssh.close_all(workspace.inventory.hosts)
         removed = provider.destroy(notify)
         workspace.paths.known_hosts.unlink(missing_ok=True)
@@ -62,7 +68,7 @@ def remove_from_machines(run: Run, nodes: Sequence[str] = ()) -> tuple[Outcome, 
 
     contacted = contact_all(run, outcome, nodes)
     if not nodes:
-        disable_hosts(run.workspace)
+        deregister(run.workspace)
     reachable = prepare_removal(run, contacted)
     if contacted and not reachable:  # to Ansible, an empty list would mean all nodes
         return outcome, reports

@@ -4,9 +4,11 @@ This module prints nothing. It returns the outcome to the caller.
 """
 
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Listener, Step, fan_out
+from cluster_cli.control.hooks import hooks
 from cluster_cli.nodes import contact
 from cluster_cli.operations.acme_certificates import order_due
 from cluster_cli.operations.backups import copies, own_files
@@ -187,14 +189,8 @@ def up(
             return outcome
     if has_sites and not outcome.converged.failed and not is_rebuild:  # a rebuild restores the data first
         fill_empty_sites(run, reachable)
-    if "shares" in {stage.name for stage in stages} and not outcome.converged.failed:
-        from cluster_cli.control.shares.copies import wait_for_shares  # slow to import
-
-        wait_for_shares(workspace, reachable)
-    if "pacemaker" in {stage.name for stage in stages} and not outcome.converged.failed:
-        from cluster_cli.control.pacemaker.drbd import wait_for_copies  # slow to import
-
-        wait_for_copies(workspace, reachable, lambda node, text: run.emit(Step("pacemaker", text, node)))
+    for name, wait in hooks("after_stage", [] if outcome.converged.failed else [it.name for it in stages]).items():
+        wait(workspace, reachable, partial(report_step, run, name))
     if "ssh_trust" in {stage.name for stage in stages}:
         contact.trust_authority(workspace, ssh_authority_of(workspace).public_keys("host"))
     if not only or "backup" in {stage.name for stage in stages}:
@@ -400,3 +396,8 @@ def verify_run(run: Run, nodes: Sequence[str] = (), roles: Sequence[str] = ()) -
     with run.stage(VERIFY, TITLES[VERIFY]):
         junit = run.folder.path / "junit.xml"
         return verify(run.workspace, run.emit, nodes=nodes, roles=roles, junit=junit, redact=run.redact)
+
+
+def report_step(run: Run, stage: str, node: str, text: str) -> None:
+    """Tell what a stage waits for on a node."""
+    run.emit(Step(stage, text, node))

@@ -124,7 +124,7 @@ e2e/spark: [spark]
 e2e/standby: [standby, spare]
 e2e/start_empty: [cluster_cli/operations/existing/*empty*, cluster_node/sent/existing/stores.py]
 e2e/stopped_lab: [cluster_cli/providers/*]
-e2e/zabbix: [zabbix, zabbix_agent, zabbix_server, zabbix_hosts, cluster_cli/operations/zabbix.py]
+e2e/zabbix: [zabbix, zabbix_agent, zabbix_server, zabbix_hosts]
 e2e/tls: [certificates, cluster_cli/security/certificates/*, cluster_cli/operations/acme_certificates.py]
 e2e/traffic: [load_balancer, haproxy, nginx]
 e2e/tune:

@@ -125,7 +125,7 @@ def summary_lines(live: LiveShare, saved: SavedFiles) -> Iterator[str]:
             yield f"  and {len(files) - MAX_FILES_SHOWN} more; `-o json` lists all"
 
 
-def wait_for_shares(workspace: Workspace, reachable: Collection[str]) -> None:
+def wait_for_shares(workspace: Workspace, reachable: Collection[str], _report: object) -> None:
     """Wait briefly until each two-site share accepts writes and is being copied to its passive site.
 
     A share needs a moment after its setup before it accepts writes, because its GlusterFS bricks start read-only.

@@ -207,4 +207,5 @@ PACEMAKER = Service(
     stop_if_removed=(REPORTER, "pacemaker", "corosync-qdevice", "corosync", "corosync-qnetd"),
     starts_jointly=True,
     applies_together=True,
+    hooks={"after_stage": "pacemaker.drbd:wait_for_copies"},
 )

@@ -161,4 +161,5 @@ ZABBIX = Service(
     },
     stop_if_removed=(AGENT_UNIT, *SERVER_UNITS),
     applies_together=True,
+    hooks={"alerts": "zabbix.api:zabbix_alerts", "before_down": "zabbix.api:disable_hosts"},
 )

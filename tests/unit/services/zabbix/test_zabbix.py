@@ -11,8 +11,8 @@ import pytest
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.status import QueryResults
+from cluster_cli.control.zabbix.api import alert_row, unreachable
 from cluster_cli.operations import alerts
-from cluster_cli.operations.zabbix import alert_row, unreachable
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
