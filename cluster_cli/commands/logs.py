@@ -94,9 +94,10 @@ def command(
         raise ClusterError("--refill always sends all logs", hint="remove the other options", code=Exit.USAGE)
     workspace = Workspace.open(cluster)
     if refill:
-        from cluster_cli.operations.logs.refill import refill as refill_index
+        from cluster_cli.control.logs.refill import refill as refill_index
+        from cluster_cli.operations.logs.receivers import receivers
 
-        refill_index(workspace, warn)
+        refill_index(workspace, receivers(workspace.inventory), warn)
         return
     use_index = bool(log_search(workspace.topology) and (words or fields or count)) and not (files or follow)
     show(workspace, replace(query, use_index=use_index), as_json=output == "json")

@@ -6,6 +6,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.control.hooks import hooks_in
 from cluster_cli.render.picture import Endpoint, endpoints
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.database.status import client_addresses
@@ -16,7 +17,6 @@ from cluster_cli.topology.load_balancers import LoadBalancer
 from cluster_cli.topology.model import Topology
 
 DATABASE_PREFIX = "database/"  # starts the name of a database target; `cluster drill` uses the same prefix
-COMPUTE = "slurm"  # the target for all compute nodes; that of a partition is slurm/NAME
 
 
 @dataclass(frozen=True)
@@ -60,7 +60,7 @@ def list_targets(workspace: Workspace) -> tuple[Target, ...]:
     for endpoint in endpoints(topology, workspace.inventory):
         if not endpoint.tls_only:
             by_name.setdefault(endpoint.name, endpoint_target(topology, endpoint))
-    return (*by_name.values(), *database_targets(topology), *compute_targets(topology))
+    return (*by_name.values(), *database_targets(topology), *compute_targets(workspace))
 
 
 def endpoint_target(topology: Topology, endpoint: Endpoint) -> Target:
@@ -111,12 +111,11 @@ def database_targets(topology: Topology) -> Iterator[Target]:
         )
 
 
-def compute_targets(topology: Topology) -> Iterator[Target]:
-    """Yield a target for all compute nodes, and one for each partition if there are several."""
-    if slurm := topology.slurm:
-        yield Target(COMPUTE, "all compute nodes", slurm.compute_nodes, computes=True)
-        for name, partition in slurm.partitions.items() if len(slurm.partitions) > 1 else ():
-            yield Target(f"{COMPUTE}/{name}", f"the nodes of partition {name}", partition.nodes, computes=True)
+def compute_targets(workspace: Workspace) -> Iterator[Target]:
+    """Yield the targets that are measured by jobs."""
+    for bench in hooks_in(workspace, "bench").values():
+        for name, (description, nodes) in bench.targets(workspace.topology).items():
+            yield Target(name, description, nodes, computes=True)
 
 
 def find_target(all_targets: Sequence[Target], name: str) -> Target:

@@ -53,7 +53,9 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
         return
     controllers, compute = groups(slurm)
     nodes = tuple(dict.fromkeys((*slurm.user_nodes, *slurm.controllers)))
-    clients = (DrillClient("slurm jobs", "slurm.drill", nodes=nodes, writes=True, lasting=True, control="slurm"),)
+    clients = (
+        DrillClient("slurm jobs", "slurm.drill", nodes=nodes, writes=True, lasting=True, control="slurm.drill"),
+    )
     yield DrillTarget(
         "slurm/controllers",
         (controllers,),

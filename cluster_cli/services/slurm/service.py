@@ -147,4 +147,5 @@ SLURM = Service(
     },
     stop_if_removed=(REPORTER, MAIL_TIMER, *DAEMONS, "munge"),
     applies_together=True,
+    hooks={"bench": "slurm.bench:BENCH"},
 )

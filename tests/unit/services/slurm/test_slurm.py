@@ -8,8 +8,8 @@ import pytest
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.status import QueryResults
-from cluster_cli.control.slurm import unsaved
-from cluster_cli.operations.bench import compute
+from cluster_cli.control.slurm import bench as compute
+from cluster_cli.control.slurm.drill import unsaved
 from cluster_cli.operations.bench.report import compute_html
 from cluster_cli.render.load import parse
 from cluster_cli.services.shares.stores import stores as share_stores

@@ -1,29 +1,30 @@
 """Fill the log index again from the receivers' files."""
 
 import time
+from collections.abc import Callable, Sequence
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.log_search import search_nodes
 from cluster_cli.control.logs.shipping import shipper_status
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.logs.receivers import Reporter, receivers
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.opensearch.variables import PROGRAM
 from cluster_node.base.log_index import ENDPOINT
 
+Reporter = Callable[[str], None]
 PAUSE_SECONDS, REPORT_SECONDS = 2, 20
 STALL_SECONDS = 120  # without progress; longer than the shipper's longest pause
 
 
-def refill(workspace: Workspace, report: Reporter) -> None:
+def refill(workspace: Workspace, receivers: Sequence[Host], report: Reporter) -> None:
     """Make all receivers send their logs again, and wait for them. Raises ClusterError."""
     if not (nodes := search_nodes(workspace.topology)):
         hint = "add `logs.search` to the topology, and run `cluster up`"
         raise ClusterError("the cluster has no log index", hint=hint, code=Exit.USAGE)
     generation = start([workspace.host(node) for node in nodes])
     report("# the receivers send their logs again, even if you press Ctrl-C; searches read the files meanwhile")
-    for host in receivers(workspace.inventory):
+    for host in receivers:
         wait_for_receiver(host, generation, report)
         report(f"# the index has all records of {host.name}")
 

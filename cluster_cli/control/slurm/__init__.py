@@ -1,0 +1,1 @@
+"""Act on a running Slurm."""
