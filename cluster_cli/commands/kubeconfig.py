@@ -31,7 +31,7 @@ def command(cluster: Path, file: Path | None, user: str | None, hours: int, read
     eval "$(cluster kubeconfig -C shop)"                 set KUBECONFIG in this shell
     cluster kubeconfig --user ci --hours 1 ci.conf       for a job
     """
-    from cluster_cli.operations.kubeconfig import write_kubeconfig
+    from cluster_cli.control.kubernetes.kubeconfig import write_kubeconfig
 
     written = write_kubeconfig(cluster, file, user, hours, read_only=read_only)
     if output == "json":

@@ -70,10 +70,11 @@ def command(context: click.Context, /, output: str, **options: Any) -> None:
     from cluster_cli.commands.show.node_changes import show_json, show_next_command
     from cluster_cli.operations.rolling.upgrade import Upgrade, upgrade
 
-    request = Upgrade(**options, debug=context.obj.debug)
+    version = ("kubernetes", wanted.removeprefix("v")) if (wanted := options.pop("kubernetes")) else None
+    request = Upgrade(**options, version=version, debug=context.obj.debug)
     if sum(map(bool, (request.packages, request.everything, request.release))) > 1:
         raise click.UsageError("use only one of PACKAGE, --all and --release", context)
-    if request.kubernetes and (request.packages or request.everything or request.release or request.nodes):
+    if version and (request.packages or request.everything or request.release or request.nodes):
         raise click.UsageError("--kubernetes upgrades nothing else, and all nodes in their order", context)
     result = upgrade(request)
     if output == "json":

@@ -31,7 +31,7 @@ from cluster_cli.contract.picture import (
     Link,
 )
 from cluster_cli.contract.precheck import Precheck
-from cluster_cli.contract.software import Software
+from cluster_cli.contract.software import Archive, Software
 from cluster_cli.contract.status import Status
 from cluster_cli.contract.stores import DataStore, Unsaved
 from cluster_cli.contract.tunnels import CERTIFICATE, PORTS, Tunnel, identity, needed_by_node
@@ -52,6 +52,8 @@ class Role:
 
     Attributes:
         packages: The neutral names of the packages that the role `base` installs for it (see `Platform.packages`).
+        later_packages: The neutral names of the packages that the role may install itself. A bundle holds them too.
+        archives: The archives that the role unpacks.
         units: The systemd units that must run.
         metrics: The paths of the files to which the role's programs write metrics, in Prometheus's text format.
         collectors: The further collectors that the node exporter needs for the role.
@@ -73,6 +75,8 @@ class Role:
     controls: tuple[str, ...] = ()
     collectors: tuple[str, ...] = ()
     mounts: tuple[str, ...] = ()
+    later_packages: tuple[str, ...] = ()
+    archives: tuple[Archive, ...] = ()
 
 
 def no_items(*_: object) -> tuple[()]:

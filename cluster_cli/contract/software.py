@@ -1,5 +1,7 @@
-"""Declare software that not every operating system has."""
+"""Declare the software of a service, beyond the packages that every operating system has."""
 
+import hashlib
+import json
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
@@ -34,3 +36,36 @@ class Software:
     title: str
     alternative: str = ""
     consequence: str = ""
+
+
+@dataclass(frozen=True)
+class Archive:
+    """An archive that a role unpacks. The control machine fetches it.
+
+    Attributes:
+        source: A URL or an absolute path. If it is empty, `default_archive` in control/ROLE/software.py gets it.
+    """
+
+    role: str
+    source: str
+    version: str
+    checksum: str
+
+    @property
+    def key(self) -> str:
+        """The name of the archive in a bundle. It depends on the URL, because the name in the cache does."""
+        digest = hashlib.sha256(json.dumps([self.source, self.checksum]).encode()).hexdigest()
+        return f"{self.role} {self.version} ({digest[:8]})"
+
+
+@dataclass(frozen=True)
+class LabProgram:
+    """A program that the control machine needs for a lab with the system `title`. `cluster doctor` looks for it.
+
+    Attributes:
+        package: The package that has the program; empty if Debian has none.
+    """
+
+    name: str
+    title: str
+    package: str = ""

@@ -27,21 +27,6 @@ def provider_checks(topology: Topology | None, name: str | None) -> list[Check]:
     return provider_class(PROVIDERS[name] if name else CONTAINERS).checks(name)
 
 
-def lab_software(version: str, notify: Callable[[str], None]) -> Path:
-    """Return the directory with a lab's programs and images of Kubernetes. It is built if it is missing."""
-    from cluster_cli.providers.containers.kubernetes.software import ensure_software
-
-    return ensure_software(version, notify)
-
-
-def lab_opensearch(version: str) -> Path:
-    """Return a lab's archive of OpenSearch. It is built if it is missing. Raises ClusterError."""
-    from cluster_cli.providers.containers.conda import ensure_archive
-    from cluster_cli.services.opensearch.variables import LAB_PINS
-
-    return ensure_archive(LAB_PINS[version], "libexec/opensearch")
-
-
 def package_mirrors(release: str) -> tuple[Sequence[str], Mapping[str, str]]:
     """Return this machine's package sources for a release of Debian, and the settings that they need."""
     from cluster_cli.providers.containers.image import make_recipe

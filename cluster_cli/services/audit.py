@@ -47,7 +47,13 @@ def audit_vars(topology: Topology, name: str) -> dict[str, Any]:
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role for every node if the topology has the section `audit`."""
     if variables := audit_vars(cluster.topology, node):
-        yield Role("audit", variables, ("audit",), (platform_of(cluster.topology, node).names.audit_unit,))
+        yield Role(
+            "audit",
+            variables,
+            ("audit",),
+            (platform_of(cluster.topology, node).names.audit_unit,),
+            later_packages=("audit/kernel",),
+        )
 
 
 def listeners(topology: Topology) -> Iterator[Listener]:

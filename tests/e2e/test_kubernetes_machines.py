@@ -8,7 +8,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 import yaml
 
-from cluster_cli.providers.containers.kubernetes.software import ensure_software
+from cluster_cli.control.kubernetes.lab_software import ensure_software
 from cluster_cli.services.kubernetes import lab
 from cluster_cli.services.kubernetes.configuration import LAB_KUBELET, LAB_PROXY
 

@@ -6,8 +6,8 @@ import subprocess
 import time
 from pathlib import Path
 
+from cluster_cli.control.kubernetes.lab_software import ensure_software
 from cluster_cli.nodes import ssh
-from cluster_cli.providers.containers.kubernetes.software import ensure_software
 from tests.figures import report
 
 from .conftest import running_lab

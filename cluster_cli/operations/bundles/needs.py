@@ -1,15 +1,14 @@
 """List the software that a topology needs, and compare that list with a bundle."""
 
-import hashlib
-import json
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
 from cluster_cli.base.bundle_file import Bundle
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.service import Cluster
+from cluster_cli.contract.service import Cluster, Role
+from cluster_cli.contract.software import Archive
 from cluster_cli.platforms import Platform
 from cluster_cli.providers.loading import lab_image_kinds
 from cluster_cli.render.workspace import Workspace
@@ -17,22 +16,7 @@ from cluster_cli.services import SERVICES
 from cluster_cli.services.base.bundle_rules import check_bundle_can_hold
 
 MAX_NAMED = 8  # missing things in one message
-# Roles install these packages if they find a reason on the node. By role.
-IF_NEEDED = {
-    "audit": ("audit/kernel",),
-    "base": ("base/locales", "base/time_zones"),
-    "hardening": ("hardening/apparmor",),
-}
-# Roles install these packages themselves if a variable is set. By variable.
-IF_SET = {
-    "fencing_sbd": "fencing/sbd",
-    "memcached_accounts": "memcached/sasl",
-    "opensearch_dashboards": "opensearch/dashboards",
-    "slurm_compute_gpu_driver": "slurm_compute/nvidia",
-}
 PACKAGE_VARIABLES = ("base_packages", "backup_test_packages", "fencing_packages")
-# The roles that unpack an archive, each with the variable that says where the archive comes from.
-ARCHIVE_SOURCES = {"hadoop": "hadoop_source", "opensearch": "opensearch_source", "spark": "spark_archive"}
 
 
 @dataclass(frozen=True)
@@ -47,22 +31,6 @@ class NodeNeeds:
     def key(self) -> str:
         """The name of the node's repository in a bundle."""
         return "+".join([self.platform.release, *sorted(row["name"] for row in self.repositories)])
-
-
-@dataclass(frozen=True)
-class Archive:
-    """An archive that the control machine fetches. `source` is a URL, or empty for the role's default."""
-
-    role: str
-    source: str
-    version: str
-    checksum: str
-
-    @property
-    def key(self) -> str:
-        """The name of the archive in a bundle. It depends on the URL, because the name in the cache does."""
-        digest = hashlib.sha256(json.dumps([self.source, self.checksum]).encode()).hexdigest()
-        return f"{self.role} {self.version} ({digest[:8]})"
 
 
 @dataclass(frozen=True)
@@ -83,33 +51,34 @@ def needs_of(workspace: Workspace) -> Needs:
         where = f"{workspace.paths.topology}: {'.'.join(map(str, problem.path))}"
         raise ClusterError(problem.message, where=where, hint=problem.hint, code=Exit.USAGE)
     hosts = Workspace(topology, workspace.paths).render().hosts
+    cluster = replace(cluster, access=replace(cluster.access, topology=str(workspace.paths.topology.absolute())))
+    roles = {host.name: roles_of(cluster, host.name) for host in hosts}
+    archives = (archive for own in roles.values() for role in own for archive in role.archives)
     return Needs(
-        {host.name: node_needs(cluster, host) for host in hosts},
-        frozenset(archive for host in hosts for archive in archives_of(host)),
+        {host.name: node_needs(host, roles[host.name]) for host in hosts},
+        frozenset(it for it in archives if not it.source.startswith("/")),  # local files belong to the topology
         frozenset(lab_image_kinds(topology) if topology.traits.builds_images else ()),
     )
 
 
-def node_needs(cluster: Cluster, host: Host) -> NodeNeeds:
+def roles_of(cluster: Cluster, node: str) -> list[Role]:
+    """Return all roles of a node."""
+    roles = [role for service in cluster.services for role in service.on_node(cluster, node)]
+    for service in reversed(cluster.services):
+        roles += service.on_node_last(cluster, node, tuple(roles))
+    return roles
+
+
+def node_needs(host: Host, roles: Sequence[Role]) -> NodeNeeds:
     """Return the packages that the roles may install on a node."""
     platform = host.platform
-    roles = (role for service in cluster.services for role in service.on_node(cluster, host.name))
     neutral = [
-        *(name for role in roles for name in role.packages),
+        *(name for role in roles for name in (*role.packages, *role.later_packages)),
         *(role for role in host.groups if "{}" not in "".join(platform.packages.get(role, ["{}"]))),
-        *(name for role in host.groups for name in IF_NEEDED.get(role, ())),
-        *(name for variable, name in IF_SET.items() if host.vars.get(variable)),
     ]
     listed = (name for variable in PACKAGE_VARIABLES for name in host.vars.get(variable, ()))
     repositories = filter(None, [*host.vars.get("base_repositories", ()), host.vars.get("grafana_repository")])
     return NodeNeeds(platform, tuple(repositories), frozenset([*platform.package_names(*neutral), *listed]))
-
-
-def archives_of(host: Host) -> Iterator[Archive]:
-    """Yield the archives of a node, except for local files, which belong to the topology."""
-    for role, variable in ARCHIVE_SOURCES.items():
-        if role in host.groups and not (source := host.vars[variable] or "").startswith("/"):
-            yield Archive(role, source, host.vars[f"{role}_version"], host.vars[f"{role}_checksum"])
 
 
 def missing_from(bundle: Bundle, needs: Needs) -> Iterator[str]:

@@ -9,11 +9,11 @@ from cluster_cli.base.caller import tell
 from cluster_cli.base.confirmation import confirm_name
 from cluster_cli.base.counts import count
 from cluster_cli.operations.rolling.changes import Options
-from cluster_cli.operations.rolling.kubernetes_upgrade import KubernetesUpgrade
 from cluster_cli.operations.rolling.package_upgrade import PackageUpgrade
 from cluster_cli.operations.rolling.release_upgrade import ReleaseUpgrade
 from cluster_cli.operations.rolling.timeline import Timeline, report_wait, warn_unapplied_changes
 from cluster_cli.operations.rolling.turns import change_nodes
+from cluster_cli.operations.rolling.version_upgrade import VersionUpgrade
 from cluster_cli.operations.upgrade import packages, progress
 from cluster_cli.operations.upgrade.plan import UpgradePlan, plan_lines
 from cluster_cli.render.workspace import Workspace, command_line
@@ -22,20 +22,20 @@ from cluster_cli.runs.identity import confirm_secrets
 
 @dataclass(frozen=True, kw_only=True)
 class Upgrade(Options):
-    """The request to upgrade. At most one of `packages`, `everything`, `release` and `kubernetes` is set.
+    """The request to upgrade. At most one of `packages`, `everything`, `release` and `version` is set.
 
     Attributes:
         packages: The names of the packages to upgrade; empty if none were named.
         everything: Whether to install all updates, and not only security updates.
         release: The Debian release to upgrade to; None for an upgrade of packages.
-        kubernetes: The version of Kubernetes to upgrade to.
+        version: A service, and the version of its own software to upgrade to.
         nodes: The nodes to upgrade; empty for all.
     """
 
     packages: Sequence[str] = ()
     everything: bool = False
     release: str | None = None
-    kubernetes: str | None = None
+    version: tuple[str, str] | None = None
     nodes: Sequence[str] = ()
 
 
@@ -59,14 +59,14 @@ def upgrade(request: Upgrade) -> Upgraded:
     nodes = [workspace.host(name).name for name in request.nodes]
     confirm_secrets(workspace)
     upgrader = (
-        KubernetesUpgrade(workspace, request, request.kubernetes.removeprefix("v"))
-        if request.kubernetes
+        VersionUpgrade(workspace, request, *request.version)
+        if request.version
         else ReleaseUpgrade(workspace, request, nodes, request.release)
         if request.release
         else PackageUpgrade(workspace, request, nodes, request.packages, everything=request.everything)
     )
     replacing = bool(request.release) and workspace.topology.traits.builds_images
-    if not (replacing or request.kubernetes):
+    if not (replacing or request.version):
         wait_for_installations(workspace)
     plan, timeline = upgrader.plan(), Timeline()
     tell(*plan_lines(plan))

@@ -47,7 +47,11 @@ def on_node_last(cluster: Cluster, node: str, roles: Sequence[Role]) -> Iterator
     removable = [unit for service in cluster.services for unit in service.stop_if_removed]
     if not cluster.topology.load_balancers:  # like the other engines; see `allowed_units`
         removable = [unit for unit in removable if not unit.startswith(LVS_UNIT)]
-    yield Role("base", variables | ({"base_removable_units": removable} if removable else {}))
+    yield Role(
+        "base",
+        variables | ({"base_removable_units": removable} if removable else {}),
+        later_packages=("base/locales", "base/time_zones"),
+    )
 
 
 def metrics(topology: Topology) -> Iterator[Target]:

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.declarations import RestartableUnit, SystemAccount
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.contract.software import Archive
 from cluster_cli.services.hadoop import security
 from cluster_cli.services.hadoop.alerts import METRIC, alerts
 from cluster_cli.services.hadoop.holdings import holdings
@@ -36,13 +37,17 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     if node in (*trusted_nodes(topology, hadoop), *testers):
         servers = servers_of(topology, hadoop, node)
         reports = bool(topology.monitoring and {*servers} & {*ASKED})
+        shared = shared_vars(topology, cluster.access.topology)
         yield Role(
             NAME,
-            {**shared_vars(topology, cluster.access.topology), **node_vars(topology, hadoop, node)},
+            {**shared, **node_vars(topology, hadoop, node)},
             (NAME, *([f"{NAME}/kerberos"] if hadoop.kerberos.enabled else [])),
             (*map(unit, servers), *([METRICS_UNIT] if reports else [])),
             (METRICS_FILE,) if reports else (),
             conflicts=OTHER_UNITS,
+            archives=(
+                Archive(NAME, shared["hadoop_source"] or "", shared["hadoop_version"], shared["hadoop_checksum"]),
+            ),
         )
 
 

@@ -16,7 +16,7 @@ from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.hadoop import Hadoop
 from cluster_cli.topology.model import Topology
 
-# For the versions that a lab can fetch: the SHA-512 of the names and contents of all jars (see hadoop_sources.py).
+# For the versions that a lab can fetch: the SHA-512 of the names and contents of all jars (see control/hadoop).
 LAB_CHECKSUMS = {
     "3.5.0": "d391c812d36cdfefc05d037051c6b32c6cf018e6d4e33b62d0f1ccfe87622c16"
     "cc69f005d7134f514cdad6e16962c67d15f77fae749dc64c93f0d97d9174712b"

@@ -10,7 +10,7 @@ from cluster_cli.services.hardening.variables import hardening_vars
 def on_node_last(cluster: Cluster, node: str, roles: Sequence[Role]) -> Iterator[Role]:
     """Yield the role for every node, unless hardening is disabled."""
     if variables := hardening_vars(cluster, node, roles):
-        yield Role("hardening", variables, ("hardening",))
+        yield Role("hardening", variables, ("hardening",), later_packages=("hardening/apparmor",))
 
 
 HARDENING = Service(

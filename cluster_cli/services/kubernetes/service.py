@@ -170,4 +170,5 @@ KUBERNETES = Service(
     renews_certificates=True,
     starts_jointly=True,
     applies_together=True,
+    hooks={"upgrade": "kubernetes.upgrade:VERSION"},
 )

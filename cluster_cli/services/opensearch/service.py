@@ -21,6 +21,7 @@ from cluster_cli.contract.log_search import RECEIVER_SECRET, SEARCH_PORT, log_se
 from cluster_cli.contract.members import Members, is_node_healthy, majority
 from cluster_cli.contract.picture import Group, Layer, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.contract.software import Archive
 from cluster_cli.contract.tunnels import Tunnel
 from cluster_cli.services.opensearch import variables
 from cluster_cli.services.opensearch.holdings import holdings, stores
@@ -41,14 +42,24 @@ DASHBOARDS_PORT, LOCAL_DASHBOARDS_PORT, LOOPBACK = 5601, 5602, IPv4Address("127.
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the role of a node that runs OpenSearch."""
     if (search := log_search(cluster.topology)) and node in search.nodes:
+        shared = variables.role_vars(cluster, search, node)
         yield Role(
             NAME,
-            variables.role_vars(cluster, search, node),
+            shared,
             (NAME,),
             (SERVER, PROXY, UPKEEP, *([DASHBOARDS] if search.dashboards else [])),
             (f"/run/{UPKEEP}/opensearch.prom",),
             disables=("nginx",),
             conflicts=(NAME, "elasticsearch"),
+            archives=(
+                Archive(
+                    NAME,
+                    shared["opensearch_source"] or "",
+                    shared["opensearch_version"],
+                    shared["opensearch_checksum"],
+                ),
+            ),
+            later_packages=("opensearch/dashboards",) if search.dashboards else (),
         )
 
 

@@ -120,7 +120,12 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         "fencing_packages": [package for names in own.values() for package in names],
         "fencing_sbd": sbd_variables(topology, fencing, fencing.sbd) if fencing.sbd else {},
     }
-    yield Role("fencing", variables, tuple(f"fencing/agent:{word}" for word in agents))
+    yield Role(
+        "fencing",
+        variables,
+        tuple(f"fencing/agent:{word}" for word in agents),
+        later_packages=("fencing/sbd",) if fencing.sbd else (),
+    )
 
 
 def rejoin_seconds(topology: Topology) -> int:

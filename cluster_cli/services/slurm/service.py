@@ -52,7 +52,9 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             ),
         )
     if node in slurm.compute_nodes:
-        yield Role("slurm_compute", compute_vars(topology, slurm, node), ("slurm_compute",), ("slurmd",))
+        variables = compute_vars(topology, slurm, node)
+        driver = ("slurm_compute/nvidia",) if variables["slurm_compute_gpu_driver"] else ()
+        yield Role("slurm_compute", variables, ("slurm_compute",), ("slurmd",), later_packages=driver)
 
 
 def kernels(topology: Topology) -> Iterator[KernelNeed]:

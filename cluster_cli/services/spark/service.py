@@ -7,6 +7,7 @@ from cluster_cli.contract.declarations import Certificate, RestartableUnit, Secr
 from cluster_cli.contract.kerberos import realm
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.contract.software import Archive
 from cluster_cli.services.spark.alerts import METRIC, alerts
 from cluster_cli.services.spark.holdings import holdings
 from cluster_cli.services.spark.members import drills, members
@@ -29,14 +30,18 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     if not spark or node not in spark.nodes:
         return
     reports = bool(topology.monitoring) and node in (*spark.masters, *spark.history_nodes)
+    shared = shared_vars(topology, cluster.access.topology)
     yield Role(
         NAME,
-        {**shared_vars(topology, cluster.access.topology), **node_vars(topology, spark, node)},
+        {**shared, **node_vars(topology, spark, node)},
         (NAME,),
         (*map(unit, servers_of(topology, spark, node)), *([METRICS_UNIT] if reports else [])),
         (METRICS_FILE,) if reports else (),
         controls=TOKEN_UNITS if realm(topology) and node in spark.workers else (),
         conflicts=("spark-master", "spark-worker", "spark-history-server"),
+        archives=(
+            Archive(NAME, shared["spark_archive"] or "", shared["spark_version"], shared["spark_checksum"]),
+        ),
     )
 
 

@@ -16,7 +16,7 @@
 
 - name: Send the archive of Hadoop
   ansible.builtin.copy:
-    src: "{{ lookup('cluster.core.hadoop_archive', hadoop_source, hadoop_version, hadoop_checksum) }}"
+    src: "{{ lookup('cluster.core.archive', 'hadoop', hadoop_source, hadoop_version, hadoop_checksum) }}"
     dest: "{{ __hadoop_root }}/archive"
     mode: '0600'
   diff: false

@@ -22,7 +22,7 @@
   block:
     - name: Send the archive of OpenSearch
       ansible.builtin.copy:
-        src: "{{ lookup('cluster.core.opensearch_archive', opensearch_source, opensearch_version, opensearch_checksum) }}"
+        src: "{{ lookup('cluster.core.archive', 'opensearch', opensearch_source, opensearch_version, opensearch_checksum) }}"
         dest: "{{ __opensearch_root }}/archive"
         mode: '0600'
       diff: false

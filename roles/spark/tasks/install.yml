@@ -20,7 +20,7 @@
   block:
     - name: Send the archive of Spark
       ansible.builtin.copy:
-        src: "{{ lookup('cluster.core.spark_archive', spark_archive, version=spark_version, checksum=spark_checksum) }}"
+        src: "{{ lookup('cluster.core.archive', 'spark', spark_archive, spark_version, spark_checksum) }}"
         dest: "{{ __spark_root }}/archive"
         mode: '0600'
       diff: false

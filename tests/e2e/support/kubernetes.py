@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 
-from cluster_cli.providers.containers.kubernetes.software import ensure_software
+from cluster_cli.control.kubernetes.lab_software import ensure_software
 from cluster_cli.services.kubernetes.network import api_address
 from cluster_cli.topology import templates
 from cluster_node.base.errors import RefusedError

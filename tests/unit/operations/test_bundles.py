@@ -16,9 +16,10 @@ import pytest
 
 from cluster_cli.base.bundle_file import Bundle, Contents, Program, Repository, open_bundle, write_bundle
 from cluster_cli.base.errors import ClusterError, Exit
+from cluster_cli.contract.software import Archive
 from cluster_cli.operations.bundles import archives, program
 from cluster_cli.operations.bundles.build import build_bundle, bundle_path, check_bundle
-from cluster_cli.operations.bundles.needs import Archive, needs_of
+from cluster_cli.operations.bundles.needs import needs_of
 from cluster_cli.operations.bundles.system_packages import write_index
 from cluster_cli.render.workspace import Workspace
 from tests.paths import ROOT

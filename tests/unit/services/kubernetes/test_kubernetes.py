@@ -8,7 +8,8 @@ import pytest
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.status import QueryResults
-from cluster_cli.operations.rolling.kubernetes_upgrade import refuse_unsafe_step, with_version
+from cluster_cli.control.kubernetes.upgrade import refuse_unsafe_step
+from cluster_cli.operations.rolling.version_upgrade import with_version
 from cluster_cli.render.load import parse
 from cluster_cli.services.kubernetes import precheck, status
 from cluster_cli.services.kubernetes.configuration import configuration
@@ -89,8 +90,10 @@ def test_no_upgrade_begins_while_a_node_is_silent() -> None:
 
 def test_an_upgrade_changes_only_the_version_in_the_file() -> None:
     text = TEXT.replace("version: 1.33.4", 'version: "1.33.4" # pinned')
-    assert with_version("1.34.3", text) == TEXT.replace("version: 1.33.4", "version: 1.34.3 # pinned")
-    assert with_version("1.33.4", text) == text
+    assert with_version("kubernetes", "1.34.3", text) == TEXT.replace(
+        "version: 1.33.4", "version: 1.34.3 # pinned"
+    )
+    assert with_version("kubernetes", "1.33.4", text) == text
 
 
 def test_own_documents_extend_the_configuration() -> None:

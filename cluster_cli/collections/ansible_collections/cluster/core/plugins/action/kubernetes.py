@@ -11,15 +11,14 @@ from functools import cached_property, partial
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.cluster.core.plugins.plugin_utils import kubernetes_plan as plan
-from ansible_collections.cluster.core.plugins.plugin_utils import kubernetes_sources as sources
-from ansible_collections.cluster.core.plugins.plugin_utils.kubernetes_objects import apply_objects
 from ansible_collections.cluster.core.plugins.plugin_utils.node_messages import NodeMessages
 from ansible_collections.cluster.core.plugins.plugin_utils.progress import report_progress, show_note
 
 from cluster_cli.base import kubernetes_keys
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.node_programs import program_script
+from cluster_cli.control.kubernetes import plan, sources
+from cluster_cli.control.kubernetes.objects import apply_objects
 
 JOIN_LIFE = timedelta(hours=1)  # of the certificate with which kubelet asks for its own
 
@@ -175,9 +174,9 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         """Return where the programs and images are. A lab builds them, unless the topology names programs."""
         given = dict(self.args["sources"])
         if not given["programs"]:
-            from cluster_cli.providers.loading import lab_software  # slow to import
+            from cluster_cli.control.kubernetes.lab_software import ensure_software  # slow to import
 
-            folder = lab_software(version, self.tell)
+            folder = ensure_software(version, self.tell)
             helm = (given["helm"] or f"{folder}/helm") if given["needs_helm"] else ""
             given |= {"programs": str(folder), "helm": helm, "archives": [str(folder), *given["archives"]]}
         return given

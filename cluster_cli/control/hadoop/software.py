@@ -1,6 +1,4 @@
-"""Find the archive of Hadoop on the control machine. For a lab, build one from the jars that Maven fetches."""
-
-from __future__ import annotations
+"""Build a lab's archive of Hadoop from the jars that Maven fetches."""
 
 import hashlib
 import shutil
@@ -10,7 +8,6 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-from ansible_collections.cluster.core.plugins.plugin_utils import kubernetes_sources
 from filelock import FileLock
 
 from cluster_cli.base.errors import ClusterError
@@ -39,22 +36,7 @@ def sha512(path: Path) -> str:
         return hashlib.file_digest(file, "sha512").hexdigest()
 
 
-def archive(source: str, version: str, checksum: str) -> Path:
-    """Return the checked archive at a URL or path, or the lab's if `source` is empty. Raises ClusterError."""
-    if not source:
-        return lab_archive(version, checksum)
-    try:
-        path = kubernetes_sources.local_copy(source)
-    except ClusterError as error:
-        raise ClusterError(error.what, hint=HINT) from None
-    if (found := sha512(path)) != checksum:
-        if str(path) != source and "://" in source:
-            path.unlink(missing_ok=True)  # so that the next run downloads it again
-        raise ClusterError(f"{source} has another SHA-512: {found}", hint=HINT)
-    return path
-
-
-def lab_archive(version: str, checksum: str) -> Path:
+def default_archive(version: str, checksum: str) -> Path:
     """Return an archive that is laid out as Apache's, and build it once. `checksum` covers all its jars."""
     target = private_directory(cache_dir() / "hadoop") / f"hadoop-{version}-{checksum[:8]}.tar"
     with FileLock(f"{target}.lock"), tempfile.TemporaryDirectory(dir=target.parent) as work:

@@ -1,6 +1,4 @@
-"""Find the archive of Spark on the control machine."""
-
-from __future__ import annotations
+"""Fetch Spark's default archive from pip's index."""
 
 import subprocess
 import sys
@@ -8,23 +6,16 @@ import tempfile
 from importlib.util import find_spec
 from pathlib import Path
 
-from ansible_collections.cluster.core.plugins.plugin_utils.archives import checked, named_archive
 from filelock import FileLock
 
+from cluster_cli.base.downloads import checked
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir, private_directory
 
 HINT = "check `spark.source` and `spark.checksum`"
 
 
-def archive(location: str, version: str, checksum: str) -> Path:
-    """Return the checked archive from a URL or path, or else from pip's index. Raises ClusterError."""
-    if location:
-        return named_archive(location, checksum, HINT)
-    return checked(from_index(version, checksum), checksum, HINT, is_fetched=True)
-
-
-def from_index(version: str, checksum: str) -> Path:
+def default_archive(version: str, checksum: str) -> Path:
     """Return the archive of `pyspark`, and fetch it once. pip checks it before it runs any of its code."""
     folder = private_directory(cache_dir() / "spark")
     target = folder / f"pyspark-{version}.tar.gz"
@@ -34,7 +25,7 @@ def from_index(version: str, checksum: str) -> Path:
                 (wanted := Path(work, "wanted.txt")).write_text(f"pyspark=={version} --hash=sha256:{checksum}\n")
                 pip_download(f"--dest={work}", f"--requirement={wanted}")
                 Path(work, target.name).rename(target)
-    return target
+    return checked(target, checksum, HINT)
 
 
 def pip_download(*arguments: str) -> None:

@@ -1,7 +1,5 @@
 """Decide what a run does with Kubernetes, from what its nodes have reported. This module does no I/O."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, Literal
 

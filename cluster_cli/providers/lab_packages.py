@@ -1,4 +1,4 @@
-"""Fetch pinned packages of conda-forge, for the software of a lab that Debian lacks."""
+"""Unpack packages on this machine for a lab's software: pinned ones of conda-forge, and those of Debian."""
 
 import json
 import shutil
@@ -12,7 +12,9 @@ from filelock import FileLock
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir, private_directory
 from cluster_cli.contract.software import Pin
-from cluster_cli.providers.containers import command
+from cluster_cli.platforms import PLATFORMS
+from cluster_cli.providers.containers import command, image
+from cluster_cli.providers.containers.engine import sudo_prefix
 
 FETCH_SECONDS = 3600
 MICROMAMBA_HINT = "install micromamba, which fetches the programs of a lab from conda-forge"
@@ -44,3 +46,15 @@ def ensure_archive(pin: Pin, folder: str) -> Path:
                 files.add(fetch_packages([pin], Path(work)) / folder, name)
             Path(work, "archive").rename(target)
     return target
+
+
+def fetch_debian(suite: str, neutral_name: str, work: Path) -> Path:
+    """Return a directory into which these packages of Debian were unpacked."""
+    recipe, root = image.make_recipe(suite=suite), work / "debian"
+    packages = ",".join(PLATFORMS[suite].package_names(neutral_name))
+    options = [f'--aptopt={key} "{value}"' for key, value in recipe.apt_options.items()]
+    build = ["mmdebstrap", "--variant=extract", f"--include={packages}", *options, suite, f"{root}.tar"]
+    command.run([*(sudo_prefix() or ()), *build, *recipe.sources], timeout=FETCH_SECONDS)
+    root.mkdir()
+    command.run(["tar", "--extract", f"--file={root}.tar", f"--directory={root}", "./usr"], timeout=FETCH_SECONDS)
+    return root

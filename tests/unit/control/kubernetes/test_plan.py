@@ -1,10 +1,10 @@
 """What a run does with Kubernetes, and how long it waits."""
 
 import pytest
-from ansible_collections.cluster.core.plugins.plugin_utils import kubernetes_plan as plan
-from ansible_collections.cluster.core.plugins.plugin_utils.kubernetes_objects import drain
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.control.kubernetes import plan
+from cluster_cli.control.kubernetes.objects import drain
 
 CONTROL_PLANE = ["a", "b", "c"]
 SETTINGS = {"control_plane": CONTROL_PLANE, "version": "1.34.3", "upgrade": False}

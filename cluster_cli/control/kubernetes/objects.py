@@ -1,14 +1,11 @@
 """Apply the objects of a Kubernetes cluster through one of its nodes, and move pods away from nodes."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.cluster.core.plugins.plugin_utils import kubernetes_sources as sources
-
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.control.kubernetes import sources
 
 READY_SECONDS = 600.0  # without any progress
 Step = Callable[..., dict[str, Any]]  # runs a step of cluster_node/kubernetes/steps.py, and records its actions

@@ -11,9 +11,9 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
-from ansible_collections.cluster.core.plugins.plugin_utils import kubernetes_sources as sources
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.control.kubernetes import sources
 
 FOLDER = "v1.33.4/bin/linux/amd64"
 

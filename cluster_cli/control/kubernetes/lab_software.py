@@ -15,11 +15,9 @@ from filelock import FileLock
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.paths import cache_dir
 from cluster_cli.contract.software import Pin
-from cluster_cli.platforms import PLATFORMS, install_hint
-from cluster_cli.providers.containers import command, image
-from cluster_cli.providers.containers.conda import FETCH_SECONDS, MICROMAMBA_HINT, fetch_packages
-from cluster_cli.providers.containers.engine import sudo_prefix
-from cluster_cli.providers.containers.kubernetes.archives import Image, write_archive, write_layer
+from cluster_cli.control.kubernetes.lab_images import Image, write_archive, write_layer
+from cluster_cli.platforms import install_hint
+from cluster_cli.providers.lab_packages import MICROMAMBA_HINT, fetch_debian, fetch_packages
 from cluster_cli.services.kubernetes import lab
 
 FORMAT = 1  # increase it if the content of the directory changes
@@ -63,18 +61,6 @@ def fetch_programs(pins: Sequence[Pin], work: Path) -> Path:
     return fetch_packages(pins, work) / "bin"
 
 
-def fetch_debian(work: Path) -> Path:
-    """Return a directory into which Debian's packages for the images were unpacked."""
-    recipe, root = image.make_recipe(suite=SUITE), work / "debian"
-    packages = ",".join(PLATFORMS[SUITE].package_names("kubernetes/lab_images"))
-    options = [f'--aptopt={key} "{value}"' for key, value in recipe.apt_options.items()]
-    build = ["mmdebstrap", "--variant=extract", f"--include={packages}", *options, SUITE, f"{root}.tar"]
-    command.run([*(sudo_prefix() or ()), *build, *recipe.sources], timeout=FETCH_SECONDS)
-    root.mkdir()
-    command.run(["tar", "--extract", f"--file={root}.tar", f"--directory={root}", "./usr"], timeout=FETCH_SECONDS)
-    return root
-
-
 def with_checksum(program: Path, target: Path) -> None:
     """Copy a program, and write its checksum beside it."""
     target.parent.mkdir(parents=True, exist_ok=True)
@@ -90,7 +76,7 @@ def image_of(program: Path, tag: str, base: Path, work: Path) -> Image:
 
 def build_common(target: Path, work: Path) -> None:
     """Write what all versions share: the base layer, helm, and the images that are not Kubernetes itself."""
-    root, programs = fetch_debian(work), fetch_programs(lab.COMMON_PINS, work)
+    root, programs = fetch_debian(SUITE, "kubernetes/lab_images", work), fetch_programs(lab.COMMON_PINS, work)
     files: dict[str, Path | str] = {
         str(path.relative_to(root)): str(path.readlink()) if path.is_symlink() else path
         for pattern in BASE_FILES

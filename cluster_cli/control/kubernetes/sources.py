@@ -1,31 +1,25 @@
 """Find the programs, images, manifests and charts of Kubernetes on the control machine."""
 
-from __future__ import annotations
-
 import base64
 import gzip
-import hashlib
 import io
 import re
-import shutil
 import tarfile
-import urllib.request
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import partial
-from http.client import HTTPException
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
 from filelock import FileLock
 
+from cluster_cli.base.downloads import cache, checksum_of, local_copy
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.base.paths import cache_dir, private_directory
 from cluster_cli.base.text import decode
 from cluster_cli.base.trees import files_below
 
 PROGRAMS = ("kubeadm", "kubelet", "kubectl")
+HINT = "check `kubernetes.sources`"
 MANIFEST_SUFFIXES = (".yml", ".yaml", ".json")
-SECONDS = 60  # without any data from a server
 
 
 class Payload(NamedTuple):
@@ -36,48 +30,10 @@ class Payload(NamedTuple):
     checksum: str
 
 
-def cache() -> Path:
-    """Return the directory for downloads and checksums."""
-    return private_directory(cache_dir() / "kubernetes")
-
-
-def sha256(path: Path) -> str:
-    """Return a file's checksum. It is computed once for each state of the file."""
-    info = path.stat()
-    state = repr((str(path), info.st_ino, info.st_size, info.st_mtime_ns, info.st_ctime_ns))
-    note = cache() / f"{hashlib.sha256(state.encode()).hexdigest()}.sum"
-    with FileLock(cache() / "checksums.lock"):
-        if not (note.exists() and note.stat().st_size):
-            with path.open("rb") as file:
-                note.write_text(hashlib.file_digest(file, "sha256").hexdigest())
-        return note.read_text()
-
-
-def local_copy(location: str) -> Path:
-    """Return the file at a path, or download the one at a URL once. Raises ClusterError."""
-    if not re.match("https?://", location):
-        if not Path(location).is_file():
-            raise ClusterError(f"there is no file {location}", hint="check `kubernetes.sources`")
-        return Path(location)
-    target = cache() / hashlib.sha256(location.encode()).hexdigest()
-    with FileLock(f"{target}.lock"):
-        if not target.exists():
-            partial = target.with_suffix(".part")
-            try:
-                with urllib.request.urlopen(location, timeout=SECONDS) as reply, partial.open("wb") as file:  # noqa: S310
-                    shutil.copyfileobj(reply, file)
-            except (OSError, HTTPException) as error:
-                raise ClusterError(
-                    f"{location} cannot be fetched: {error}", hint="check `kubernetes.sources`"
-                ) from None
-            partial.rename(target)
-    return target
-
-
 def checked_copy(location: str, accepted: Collection[str]) -> Path:
     """Return a file whose checksum is one of `accepted`, or else is the one in LOCATION.sha256."""
-    files = [local_copy(location), *([] if accepted else [local_copy(f"{location}.sha256")])]
-    found = sha256(files[0])
+    files = [local_copy(location, HINT), *([] if accepted else [local_copy(f"{location}.sha256", HINT)])]
+    found = checksum_of(files[0])
     if found not in (accepted or files[1].read_text(errors="replace").lower().split()[:1]):
         for path in (path for path in files if path.parent == cache()):
             path.unlink()  # so that the next run fetches it again
@@ -90,14 +46,14 @@ def programs(source: str, version: str, processor: str, accepted: Collection[str
     """Yield the programs of a version, from a URL or a directory that is laid out as the makers' downloads."""
     for name in PROGRAMS:
         path = checked_copy(f"{source.rstrip('/')}/v{version}/bin/linux/{processor}/{name}", accepted)
-        yield Payload(f"v{version}/{name}", path, sha256(path))
+        yield Payload(f"v{version}/{name}", path, checksum_of(path))
 
 
 def helm(location: str, accepted: Collection[str]) -> Payload:
     """Return the program helm, which may be in the makers' archive."""
     path = checked_copy(location, accepted)
     if location.endswith((".tar.gz", ".tgz")):
-        archive, path = path, cache() / f"helm-{sha256(path)}"
+        archive, path = path, cache() / f"helm-{checksum_of(path)}"
         with FileLock(f"{path}.lock"), tarfile.open(archive) as files:
             if not path.exists():
                 inner = next((item for item in files if item.isfile() and Path(item.name).name == "helm"), None)
@@ -105,7 +61,7 @@ def helm(location: str, accepted: Collection[str]) -> Payload:
                     raise ClusterError(f"{location} has no program helm", hint="check `kubernetes.sources.helm`")
                 path.with_suffix(".part").write_bytes(content.read())
                 path.with_suffix(".part").rename(path)
-    return Payload("helm", path, sha256(path))
+    return Payload("helm", path, checksum_of(path))
 
 
 def archives(folders: Sequence[str], version: str, kinds: Sequence[str]) -> list[Payload]:
@@ -114,7 +70,7 @@ def archives(folders: Sequence[str], version: str, kinds: Sequence[str]) -> list
         Path(folder, part, kind) for folder in folders for part in ("", f"v{version}") for kind in ("", *kinds)
     )
     paths = (path for place in places for path in sorted(place.glob("*.tar")) if not path.name.startswith("."))
-    return [Payload(path.name, path, sha256(path)) for path in paths]
+    return [Payload(path.name, path, checksum_of(path)) for path in paths]
 
 
 def read_text(path: Path) -> str:

@@ -1,0 +1,1 @@
+"""Act on Kubernetes, and find its software on the control machine."""

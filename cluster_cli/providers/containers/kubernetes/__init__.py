@@ -1,1 +1,0 @@
-"""Build the programs and images of Kubernetes for labs, which need no registry."""
