@@ -210,3 +210,11 @@ class Confinement:
     units: tuple[str, ...] = ()
     labels: Mapping[str, str] = field(default_factory=dict)
     rules: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class MovingAddresses:
+    """Addresses that move between these nodes. A group whose resources may have any address lists none."""
+
+    addresses: tuple[str, ...]
+    nodes: tuple[str, ...]

@@ -14,11 +14,6 @@ from cluster_cli.topology.problems import FieldPath, Problem
 
 FILESYSTEM = "file system"  # the kind of these stores
 UNIT_SUFFIXES = (".service", ".socket", ".timer", ".path", ".target")
-# These roles belong to a service with data, but do not use its directories. Most must report a missing disk.
-WITHOUT_DATA = (
-    *("doorbell", "garbd", "node_exporter", "mysqld_exporter", "blackbox_exporter"),
-    *("backup_source", "backup_files", "share_mounts", "slurm_compute", "san"),
-)
 JOBS = {"backup": ("cluster-backup@",)}  # units that use a role's data, but do not always run
 SYSTEM_TREES = ("/bin", "/boot", "/dev", "/etc", "/lib", "/proc", "/run", "/sbin", "/sys", "/usr")
 SYSTEM_FOLDERS = ("/root", "/tmp", "/var", "/var/lib", "/var/lib/cluster", "/var/log")  # noqa: S108
@@ -44,7 +39,7 @@ def roles_with_data(cluster: Cluster, node: str, directory: str) -> Iterator[Rol
     """Yield the roles of a node whose data would lie on a file system at this mount point."""
     for service in cluster.services:
         if any(overlap(directory, folder) for folder in data_folders(cluster.topology, service, node)):
-            yield from (role for role in service.on_node(cluster, node) if role.name not in WITHOUT_DATA)
+            yield from (role for role in service.on_node(cluster, node) if role.name not in service.without_data)
 
 
 def mount_row(

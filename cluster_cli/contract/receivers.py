@@ -1,19 +1,26 @@
 """Validate receivers of notifications, for each service that sends some."""
 
-from collections.abc import Iterator
-from typing import get_args
+from collections.abc import Iterator, Mapping
+from typing import Protocol, get_args
 
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.monitoring import Email, Monitoring, Receiver, Severity
+from cluster_cli.topology.monitoring import Email, Receiver, Severity
 from cluster_cli.topology.problems import FieldPath, Problem
-from cluster_cli.topology.zabbix import ZabbixServer
 
 KINDS = ("webhook", "email", "slack", "config")
 
 
-def receiver_problems(
-    topology: Topology, path: FieldPath, section: Monitoring | ZabbixServer
-) -> Iterator[Problem]:
+class Notifying(Protocol):
+    """A section of the topology with the field `receivers`."""
+
+    @property
+    def receivers(self) -> Mapping[str, Receiver]: ...
+
+    @property
+    def model_fields_set(self) -> set[str]: ...
+
+
+def receiver_problems(topology: Topology, path: FieldPath, section: Notifying) -> Iterator[Problem]:
     """Report the problems of the field `receivers` in the section at `path`. Only a lab may omit the field."""
     if "receivers" not in section.model_fields_set and not topology.traits.disposable:
         hint = "add `receivers` with a webhook, a mailbox or a channel, or write `receivers: none`"

@@ -14,6 +14,7 @@ from cluster_cli.contract.declarations import (
     Certificate,
     Confinement,
     Listener,
+    MovingAddresses,
     RestartableUnit,
     SecretDeclaration,
     SystemAccount,
@@ -31,7 +32,7 @@ from cluster_cli.contract.picture import (
     Link,
 )
 from cluster_cli.contract.precheck import Precheck
-from cluster_cli.contract.software import Archive, Software
+from cluster_cli.contract.software import Archive, LabProgram, Software
 from cluster_cli.contract.status import Status
 from cluster_cli.contract.stores import DataStore, Unsaved
 from cluster_cli.contract.tunnels import CERTIFICATE, PORTS, Tunnel, identity, needed_by_node
@@ -52,7 +53,7 @@ class Role:
 
     Attributes:
         packages: The neutral names of the packages that the role `base` installs for it (see `Platform.packages`).
-        later_packages: The neutral names of the packages that the role may install itself. A bundle holds them too.
+        later_packages: The neutral names of the packages that the role may install itself, for bundles.
         archives: The archives that the role unpacks.
         units: The systemd units that must run.
         metrics: The paths of the files to which the role's programs write metrics, in Prometheus's text format.
@@ -104,6 +105,7 @@ class Service:
         role_rules: Like `cluster_rules`, for rules that need the nodes' roles. Roles can be computed only for a
             valid topology, so these rules run only if the others find no problem.
         software: Returns the packages that the service needs, as far as some operating systems lack them.
+        lab_programs: The programs that the control machine needs for a lab with the service.
         kernels: Returns what the service needs from the kernel of its nodes, so that a lab can pick their kind.
         disks: Returns the disks that the service's roles format.
         holdings: Returns the entries of the topology that name or locate data or work. `up` asks before it
@@ -112,6 +114,7 @@ class Service:
         members: Returns the service's groups of nodes, and what the loss of a node means for each group. Commands
             such as `cluster upgrade` and `cluster node` use the groups to decide whether a node may be taken out
             of service.
+        moving_addresses: Returns the addresses that move between nodes, with the nodes that can have them.
         frontends: Returns the frontends that load balancers need so that clients can reach the service.
         listeners: Returns the ports on which the service listens. The firewall opens them.
         tunnels: Returns the connections that need IPsec. It also gets invalid topologies.
@@ -130,12 +133,15 @@ class Service:
         status: The service's parts of the output of `cluster status`.
         picture: Returns the service's groups of nodes for the picture and the status page, and their links.
         precheck: Checks the nodes before a run changes them.
+        not_in_twin: The fields that reach beyond the cluster, which a rehearsal must leave out, by what its report
+            calls them. `*` stands for every key or index.
         hooks: The service's code for each hook, as "MODULE:NAME" below cluster_cli/control.
         needs: The names of the services that must be set up first, if the topology has them. They come earlier in
             `SERVICES`, and never run in parallel with this service.
         accounts: Returns the system accounts of the servers that a topology asks for.
         data_folders: The directories that `cluster down` keeps and names, as {shell pattern: "the ..."}. Every
             node is searched for all of them, so also list those that earlier releases used.
+        without_data: The roles that do not use the service's data folders. Most must report a missing disk.
         backed_up: The keys of `data_folders` whose data is in the backups, through `stores` or in another way.
         not_backed_up: Why each other key of `data_folders` is not, as the end of "It is not backed up, because".
         data_advice: How to move the data of a server that was in use before `cluster` came. A key is the
@@ -164,11 +170,13 @@ class Service:
     cluster_rules: tuple[Callable[[Cluster], Iterable[Problem]], ...] = ()
     role_rules: tuple[Callable[[Cluster], Iterable[Problem]], ...] = ()
     software: Callable[[Topology], Iterable[Software]] = no_items
+    lab_programs: tuple[LabProgram, ...] = ()
     kernels: Callable[[Topology], Iterable[KernelNeed]] = no_items
     disks: Callable[[Topology], Iterable[DiskUse]] = no_items
     holdings: Callable[[Topology], Iterable[Holding]] = no_items
     disk_claims: Callable[[Topology], Iterable[DiskClaim]] = no_items
     members: Callable[[Topology], Iterable[Members]] = no_items
+    moving_addresses: Callable[[Topology], Iterable[MovingAddresses]] = no_items
     frontends: Callable[[Topology], Iterable[ServiceFrontend]] = no_items
     listeners: Callable[[Topology], Iterable[Listener]] = no_items
     tunnels: Callable[[Topology], Iterable[Tunnel]] = no_items
@@ -185,10 +193,12 @@ class Service:
     status: tuple[Status[Any], ...] = ()
     picture: Callable[[Topology], Iterable[Group | Link]] = no_items
     precheck: Precheck | None = None
+    not_in_twin: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     hooks: Mapping[Hook, str] = field(default_factory=dict)
     needs: tuple[str, ...] = ()
     accounts: Callable[[Topology], Iterable[SystemAccount]] = no_items
     data_folders: Mapping[str, str] = field(default_factory=dict)
+    without_data: tuple[str, ...] = ()
     backed_up: tuple[str, ...] = ()
     not_backed_up: Mapping[str, str] = field(default_factory=dict)
     data_advice: Mapping[str, str] = field(default_factory=dict)
@@ -241,6 +251,10 @@ class Cluster:
     def kernel_needs(self, node: str) -> Sequence[KernelNeed]:
         """Return what the services need from a node's kernel."""
         return kernel_needs(self.topology, self.services).get(node, ())
+
+    def moving_addresses(self) -> Iterator[MovingAddresses]:
+        """Yield the addresses that move between nodes."""
+        return (row for service in self.services for row in service.moving_addresses(self.topology))
 
     def members(self) -> tuple[Members, ...]:
         """Return each service's groups of nodes. Services in which only one node accepts writes come first."""

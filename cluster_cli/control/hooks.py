@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from pkgutil import resolve_name
 from typing import Any
 
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.hooks import Hook
-from cluster_cli.contract.status import Document
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import Run
 from cluster_cli.services import SERVICES

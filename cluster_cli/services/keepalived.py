@@ -6,7 +6,7 @@ from typing import Any
 
 from cluster_cli.base.addresses import is_address
 from cluster_cli.base.outcome import Outcome
-from cluster_cli.contract.declarations import Confinement, RestartableUnit, SystemAccount
+from cluster_cli.contract.declarations import Confinement, MovingAddresses, RestartableUnit, SystemAccount
 from cluster_cli.contract.document import Document, VirtualIpRow
 from cluster_cli.contract.kernels import CARRIER, NFTABLES, KernelNeed
 from cluster_cli.contract.picture import Group, Layer, Link, holder_line
@@ -252,6 +252,15 @@ CONFINEMENT = Confinement(
         f"(typetransition init_t {SCRIPT_FILE} process {SCRIPT})",
     ),
 )
+
+
+def moving_addresses(topology: Topology) -> Iterator[MovingAddresses]:
+    """Yield the virtual IPs of each load balancer."""
+    for balancer in topology.load_balancers.values():
+        if balancer.virtual_ips:
+            yield MovingAddresses(tuple(map(str, balancer.moving_addresses)), balancer.nodes)
+
+
 KEEPALIVED = Service(
     name="keepalived",
     title="Set up virtual IPs",
@@ -273,4 +282,5 @@ KEEPALIVED = Service(
     needs=("load_balancer",),
     accounts=accounts,
     confined=(CONFINEMENT,),
+    moving_addresses=moving_addresses,
 )

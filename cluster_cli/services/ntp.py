@@ -165,4 +165,5 @@ NTP = Service(
     confined=(
         Confinement(("ntp",), "chronyd_t", rules=("(allow init_t chronyc_t (process2 (nnp_transition)))",)),
     ),
+    not_in_twin={"outside time servers": ("time.upstream",)},
 )

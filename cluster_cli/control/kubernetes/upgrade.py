@@ -1,7 +1,7 @@
 """Upgrade Kubernetes by one minor version at most, and the control plane first."""
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.contract.status import Document
+from cluster_cli.contract.document import Document
 from cluster_cli.control.hooks import OwnVersion
 from cluster_cli.control.kubernetes.kubeconfig import kubernetes_of
 from cluster_cli.services.kubernetes.configuration import etcd_tag

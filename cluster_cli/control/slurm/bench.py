@@ -7,8 +7,8 @@ from statistics import median_high
 from typing import Any
 
 from cluster_cli.base.caller import tell
+from cluster_cli.contract.document import Document
 from cluster_cli.contract.host import Host
-from cluster_cli.contract.status import Document
 from cluster_cli.control.hooks import JobBench
 from cluster_cli.nodes import ssh
 from cluster_cli.runs.run import Run

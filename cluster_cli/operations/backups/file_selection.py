@@ -1,6 +1,7 @@
 """Choose the backups and the nodes for a restore of files or objects."""
 
 import shlex
+from contextlib import AbstractContextManager
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError
@@ -8,9 +9,10 @@ from cluster_cli.contract.backed_up import has_one_copy, shared_mount
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.control.backup_nodes import list_backups
-from cluster_cli.control.pacemaker.files import mounting_node
+from cluster_cli.control.pacemaker.files import mounting_node, service_paused
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups.restoring import RestoreRequest
+from cluster_cli.operations.backups.stopped_services import service_stopped
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.backup import FileSet
 
@@ -43,6 +45,12 @@ def current_nodes(workspace: Workspace, name: str) -> tuple[str, ...]:
     raise ClusterError(
         f"no node can reach {mount or name}", where=", ".join(files.nodes), hint="see: cluster status"
     )
+
+
+def users_stopped(workspace: Workspace, hosts: list[Host], files: FileSet) -> AbstractContextManager[None]:
+    """Return a context in which the service of the files is stopped, if they have one."""
+    group = group_of(workspace, files)
+    return service_paused(workspace, group, hosts[0]) if group else service_stopped(hosts, files)
 
 
 def selected_backups(workspace: Workspace, source: Host, name: str, request: RestoreRequest) -> Backups:

@@ -1,7 +1,7 @@
 """`cluster restore NAME --to cluster` for a file set, or for any store but a database."""
 
 import subprocess
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import nullcontext
 from typing import Any
 
 from cluster_cli.base.confirmation import confirm_name
@@ -10,7 +10,6 @@ from cluster_cli.contract.host import Host
 from cluster_cli.contract.snapshots import Snapshots
 from cluster_cli.contract.stores import DataStore, Objects
 from cluster_cli.control.database.exchange import start_piped
-from cluster_cli.control.pacemaker.files import service_paused
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups import objects_aside
 from cluster_cli.operations.backups.empty_members import prepare_empty_members, refuse_undo_without_majority
@@ -18,21 +17,14 @@ from cluster_cli.operations.backups.file_selection import (
     Backups,
     current_nodes,
     file_set,
-    group_of,
     selected_backups,
+    users_stopped,
 )
 from cluster_cli.operations.backups.file_steps import EXCHANGE_PROGRAM, STEP_SECONDS, run_step, stream_backup
 from cluster_cli.operations.backups.restoring import RestoreRequest, RestoreResult, source_node
-from cluster_cli.operations.backups.stopped_services import service_stopped
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_run
 from cluster_cli.topology.backup import FileSet
-
-
-def users_stopped(workspace: Workspace, hosts: list[Host], files: FileSet) -> AbstractContextManager[None]:
-    """Return a context in which the service of the files is stopped, if they have one."""
-    group = group_of(workspace, files)
-    return service_paused(workspace, group, hosts[0]) if group else service_stopped(hosts, files)
 
 
 def restore_in_place(

@@ -6,31 +6,24 @@ from pathlib import Path
 from typing import Any
 
 from cluster_cli.providers.traits import PROVIDERS
+from cluster_cli.services import SERVICES
 from cluster_cli.topology.files import resolve_path
 from cluster_cli.topology.playbook_files import used_files
 from cluster_cli.topology.problems import FieldPath
 
 Values = dict[str, Any]
 NODE_FIELDS = ("ssh", "machine", "interfaces", "routes", "take_over", "addresses", "ipv6_address")
-CERTIFICATES = ("load_balancers.*.frontends.*.tls", "load_balancers.*.frontends.*.tls.certificates.*")
 # The fields that a twin lacks, by what the report calls them. `*` stands for every key or index.
-OMITTED = {
+OMITTED: dict[str, tuple[str, ...]] = {
     "the machines, their networks, and SSH to them": (
         *("ssh", "runners", "networks", "web.*.scale"),
         *(traits.section for traits in PROVIDERS.values() if traits.section),
         *(f"network.{field}" for field in ("ipv6_subnet", "gateway", "nameservers")),
         *(f"{node}.{field}" for node in ("nodes.*", "node_defaults") for field in NODE_FIELDS),
     ),
-    "the networks of clients and operators": ("firewall.clients", "firewall.operators"),
-    "outside time servers": ("time.upstream",),
-    "receivers of alerts and logs": ("monitoring.receivers", "logs.ship", "zabbix.existing"),
-    "certificates from ACME or from files": (
-        "certificates.acme",
-        *(f"{place}.{field}" for place in CERTIFICATES for field in ("acme", "certificate", "key")),
-    ),
-    "backup stores": ("backup.store", "backup.stores"),
-    "hooks": ("databases.*.second_site.hook", "shares.*.second_site.hook"),
 }
+for service in SERVICES:
+    OMITTED |= {key: (*OMITTED.get(key, ()), *fields) for key, fields in service.not_in_twin.items()}
 REPLACED = ("provider", "network", "system.bundle")
 # With these, a playbook works on the control machine, which does have a route to production, or needs its key.
 BEYOND_THE_NODES = re.compile(

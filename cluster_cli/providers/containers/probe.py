@@ -3,14 +3,14 @@
 from collections.abc import Iterator
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.platforms import CONTROLLER_PACKAGE, install_hint
+from cluster_cli.platforms import install_hint
 from cluster_cli.providers.containers import host
-from cluster_cli.providers.containers.controllers.processes import PROGRAM
 from cluster_cli.providers.containers.engine import Engine
 from cluster_cli.providers.containers.engine_differences import DIALECTS, Dialect
 from cluster_cli.providers.containers.guests.container import has_kvm, host_obstacle
 from cluster_cli.providers.containers.image import NEEDED_GIB
 from cluster_cli.providers.interface import Check, Status
+from cluster_cli.services import SERVICES
 
 INOTIFY_PER_NODE = 8  # inotify instances; a minimal node was measured to use 7
 TYPICAL_NODE_COUNT = 16  # a warning is shown if the inotify limit allows fewer nodes
@@ -29,9 +29,7 @@ def run_checks(engine_name: str) -> list[Check]:
         _check_disk(dialect),
         _check_builder(),
         _check_guests(),
-        _check_controllers(),
-        _check_maven(),
-        _check_fetcher(),
+        *_check_programs(),
     ]
 
 
@@ -101,25 +99,12 @@ def _check_guests() -> Check:
     return Check("own kernels", "ok", "such nodes run in QEMU with KVM" if has_kvm() else slow)
 
 
-def _check_controllers() -> Check:
-    if host.program_path(PROGRAM):
-        return Check(PROGRAM, "ok", "emulates management controllers for fencing")
-    return Check(
-        PROGRAM, "warn", "missing; needed only for a lab with Pacemaker", install_hint(CONTROLLER_PACKAGE)
-    )
-
-
-def _check_maven() -> Check:
-    if host.program_path("mvn"):
-        return Check("mvn", "ok", "fetches the servers of Hadoop")
-    return Check("mvn", "warn", "missing; needed only for a lab with Hadoop", install_hint("maven"))
-
-
-def _check_fetcher() -> Check:
-    if host.program_path("micromamba"):
-        return Check("micromamba", "ok", "fetches Kubernetes and OpenSearch from conda-forge")
-    detail = "missing; needed only for a lab with Kubernetes or OpenSearch"
-    return Check("micromamba", "warn", detail, "install micromamba")
+def _check_programs() -> Iterator[Check]:
+    declared = [program for service in SERVICES for program in service.lab_programs]
+    for name, package in {program.name: program.package for program in declared}.items():
+        use = f"needed only for a lab with {' or '.join(it.title for it in declared if it.name == name)}"
+        hint = install_hint(package) if package else f"install {name}"
+        yield Check(name, "ok", use) if host.program_path(name) else Check(name, "warn", f"missing; {use}", hint)
 
 
 def _check_builder() -> Check:

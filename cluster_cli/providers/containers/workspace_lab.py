@@ -43,9 +43,7 @@ def lab_nodes(topology: Topology) -> list[LabNode]:
     """Return the nodes of a lab with their addresses on each network."""
     separate = {purpose: separate_addresses(topology, purpose) for purpose, _ in networks(topology)}
     mariadb_suites, cluster = suites_with_mariadb(topology), Cluster(topology, SERVICES)
-    virtual_ip_nodes = {
-        node for balancer in topology.load_balancers.values() if balancer.virtual_ips for node in balancer.nodes
-    } | {*(topology.pacemaker.nodes if topology.pacemaker else ())}
+    virtual_ip_nodes = {node for row in cluster.moving_addresses() for node in row.nodes}
     return [
         LabNode(
             name,

@@ -9,6 +9,7 @@ from typing import Any
 from cluster_cli.base.events import StageEnded, StageStarted
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
+from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.inventory import Inventory
 from cluster_cli.render.playbooks import with_playbooks
 from cluster_cli.render.stages import Stage
@@ -56,10 +57,7 @@ class Work:
 
 def build_state_request(topology: Topology, node: str, **extra: object) -> str:
     """Return the argument for sent/state.py, which prints a node's state, or records it if `extra` has `roles`."""
-    virtual = [
-        str(address) for balancer in topology.load_balancers.values() for address in balancer.moving_addresses
-    ]
-    virtual += map(str, topology.pacemaker.addresses.values() if topology.pacemaker else ())
+    virtual = [address for row in cluster_of(topology).moving_addresses() for address in row.addresses]
     trees = [WEB_ROOT] if any(node in web.nodes for web in topology.web.values()) else []
     database = platform_of(topology, node).names.package_database
     return json.dumps({"virtual": virtual, "trees": trees, "package_database": database, **extra})

@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING
 
-from cluster_cli.contract.kerberos import needed_principals
 from cluster_cli.render.load import topology_error
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.keytab import principals
+from cluster_cli.topology.kerberos import needed_principals
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.references import secret_references

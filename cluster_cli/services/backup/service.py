@@ -91,4 +91,6 @@ BACKUP = Service(
         "/srv/cluster-backup": "a second backup node keeps a second copy",
         "/var/lib/cluster-backup": "it is made again from the repository",
     },
+    without_data=("backup_source", "backup_files"),
+    not_in_twin={"backup stores": ("backup.store", "backup.stores")},
 )

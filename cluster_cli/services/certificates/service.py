@@ -59,4 +59,14 @@ CERTIFICATES = Service(
     ),
     status=(STATUS, SSH_STATUS),
     stop_if_removed=RENEWAL_UNITS,
+    not_in_twin={
+        "certificates from ACME or from files": (
+            "certificates.acme",
+            *(
+                f"load_balancers.*.frontends.*.tls{place}.{field}"
+                for place in ("", ".certificates.*")
+                for field in ("acme", "certificate", "key")
+            ),
+        )
+    },
 )

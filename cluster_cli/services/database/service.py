@@ -107,4 +107,5 @@ DATABASE = Service(
             ),
         ),
     ),
+    without_data=("doorbell", "garbd"),
 )

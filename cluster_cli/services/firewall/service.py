@@ -29,4 +29,7 @@ FIREWALL = Service(
     kernels=kernels,
     rules=RULES,
     cluster_rules=(ports_are_free,),
+    not_in_twin={
+        "the networks of clients and operators": ("firewall.clients", "firewall.data", "firewall.operators")
+    },
 )

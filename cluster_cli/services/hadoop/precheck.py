@@ -4,11 +4,11 @@ from collections.abc import Iterator
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.holdings import Loss
-from cluster_cli.contract.kerberos import realm
 from cluster_cli.contract.members import majority
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
 from cluster_cli.services.hadoop.network import trusted_nodes
 from cluster_cli.topology.hadoop import Hadoop
+from cluster_cli.topology.kerberos import realm
 from cluster_cli.topology.model import Topology
 
 

@@ -4,14 +4,14 @@ from collections.abc import Iterator
 from typing import Any
 
 from cluster_cli.base.keys import hexadecimal_key, password
-from cluster_cli.contract import kerberos
 from cluster_cli.contract.certificate_files import folder
 from cluster_cli.contract.declarations import Certificate, SecretDeclaration
-from cluster_cli.contract.kerberos import full_name, node_principal, realm, service_principal
 from cluster_cli.contract.service import Role
 from cluster_cli.services.hadoop.network import NAME, SECTION, trusted_nodes
+from cluster_cli.topology import kerberos
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.hadoop import Hadoop
+from cluster_cli.topology.kerberos import full_name, node_principal, realm, service_principal
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import Problem
 from cluster_node.hadoop.pages import PAGE_PORTS

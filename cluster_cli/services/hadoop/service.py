@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from cluster_cli.contract.declarations import RestartableUnit, SystemAccount
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.contract.software import Archive
+from cluster_cli.contract.software import Archive, LabProgram
 from cluster_cli.services.hadoop import security
 from cluster_cli.services.hadoop.alerts import METRIC, alerts
 from cluster_cli.services.hadoop.holdings import holdings
@@ -125,4 +125,6 @@ HADOOP = Service(
     waits_for_peers=tuple(map(unit, TITLES)),  # for their names, which a lab gives back after the boot
     starts_jointly=True,
     applies_together=True,
+    lab_programs=(LabProgram("mvn", "Hadoop", "maven"),),
+    not_in_twin={"your own realm": ("hadoop.kerberos.realm", "hadoop.kerberos.keytab")},
 )

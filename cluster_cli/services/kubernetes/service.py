@@ -10,6 +10,7 @@ from cluster_cli.contract.kernels import CONTAINERS, NFTABLES, KernelNeed
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.snapshots import Snapshots
+from cluster_cli.contract.software import LabProgram
 from cluster_cli.services.kubernetes.alerts import METRIC, alerts
 from cluster_cli.services.kubernetes.holdings import holdings
 from cluster_cli.services.kubernetes.members import NAME, drills, members
@@ -171,4 +172,5 @@ KUBERNETES = Service(
     starts_jointly=True,
     applies_together=True,
     hooks={"upgrade": "kubernetes.upgrade:VERSION"},
+    lab_programs=(LabProgram("micromamba", "Kubernetes"),),
 )

@@ -144,4 +144,5 @@ LOGS = Service(
     backed_up=(LOG_DIRECTORY,),
     holdings=holdings,
     stores=stores,
+    not_in_twin={"receivers of alerts and logs": ("logs.ship",)},
 )

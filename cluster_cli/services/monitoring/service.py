@@ -123,4 +123,6 @@ MONITORING = Service(
     holdings=metrics_holdings,
     stores=metrics_stores,
     data_advice=DATA_ADVICE,
+    without_data=("node_exporter", "mysqld_exporter", "blackbox_exporter"),
+    not_in_twin={"receivers of alerts and logs": ("monitoring.receivers",)},
 )

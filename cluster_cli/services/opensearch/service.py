@@ -21,7 +21,7 @@ from cluster_cli.contract.log_search import RECEIVER_SECRET, SEARCH_PORT, log_se
 from cluster_cli.contract.members import Members, is_node_healthy, majority
 from cluster_cli.contract.picture import Group, Layer, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
-from cluster_cli.contract.software import Archive
+from cluster_cli.contract.software import Archive, LabProgram
 from cluster_cli.contract.tunnels import Tunnel
 from cluster_cli.services.opensearch import variables
 from cluster_cli.services.opensearch.holdings import holdings, stores
@@ -209,4 +209,5 @@ OPENSEARCH = Service(
     holdings=holdings,
     stores=stores,
     stop_if_removed=(UPKEEP, PROXY, SERVER),
+    lab_programs=(LabProgram("micromamba", "OpenSearch"),),
 )

@@ -4,10 +4,12 @@ import secrets
 from collections.abc import Iterator
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.contract.declarations import Listener, SecretDeclaration
+from cluster_cli.contract.declarations import Listener, MovingAddresses, SecretDeclaration
 from cluster_cli.contract.picture import CLIENTS, Group, Layer, Link, holder_line, node_line
 from cluster_cli.contract.precheck import NodeOutputs, Precheck, ValidSecrets
 from cluster_cli.contract.service import Cluster, Role, Service
+from cluster_cli.contract.software import LabProgram
+from cluster_cli.platforms import CONTROLLER_PACKAGE
 from cluster_cli.services.pacemaker import corosync, fencing
 from cluster_cli.services.pacemaker.alerts import METRIC, alerts
 from cluster_cli.services.pacemaker.cib_xml import render
@@ -162,6 +164,12 @@ def check(topology: Topology, answers: NodeOutputs, _: ValidSecrets) -> None:
     drbd.refuse_lost_primaries(topology, answers)
 
 
+def moving_addresses(topology: Topology) -> Iterator[MovingAddresses]:
+    """Yield the addresses of the groups."""
+    if pacemaker := topology.pacemaker:
+        yield MovingAddresses(tuple(map(str, pacemaker.addresses.values())), pacemaker.nodes)
+
+
 PACEMAKER = Service(
     name="pacemaker",
     title="Set up Pacemaker",
@@ -208,4 +216,6 @@ PACEMAKER = Service(
     starts_jointly=True,
     applies_together=True,
     hooks={"after_stage": "pacemaker.drbd:wait_for_copies"},
+    moving_addresses=moving_addresses,
+    lab_programs=(LabProgram("ipmi_sim", "Pacemaker", CONTROLLER_PACKAGE),),
 )

@@ -182,4 +182,5 @@ SAN = Service(
     data_folders={luns.DATA: "the LUNs of the SAN"},
     not_backed_up={luns.DATA: "the files on the LUNs are backed up from the nodes that mount them"},
     waits_for_peers=(luns.UNIT,),
+    without_data=("san",),
 )

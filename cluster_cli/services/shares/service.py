@@ -128,4 +128,5 @@ SHARES = Service(
     not_backed_up={"/var/lib/glusterd": "`cluster up` creates the definitions again from the topology"},
     data_advice=DATA_ADVICE,
     hooks={"after_stage": "shares.copies:wait_for_shares"},
+    without_data=("share_mounts",),
 )

@@ -146,4 +146,5 @@ SITES = Service(
     needs=("database",),
     data_folders={"/var/lib/cluster-sites": "the state files and unreplicated writes of the site"},
     not_backed_up={"/var/lib/cluster-sites": "it describes this site alone, and must not return with older data"},
+    not_in_twin={"hooks": ("databases.*.second_site.hook", "shares.*.second_site.hook")},
 )

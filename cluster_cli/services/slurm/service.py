@@ -150,4 +150,6 @@ SLURM = Service(
     stop_if_removed=(REPORTER, MAIL_TIMER, *DAEMONS, "munge"),
     applies_together=True,
     hooks={"bench": "slurm.bench:BENCH"},
+    without_data=("slurm_compute",),
+    not_in_twin={"mail servers": ("slurm.mail",)},
 )

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 
 from cluster_cli.base.keys import hexadecimal_key
 from cluster_cli.contract.declarations import Certificate, RestartableUnit, SecretDeclaration, SystemAccount
-from cluster_cli.contract.kerberos import realm
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.software import Archive
@@ -17,6 +16,7 @@ from cluster_cli.services.spark.rules import rules
 from cluster_cli.services.spark.status import STATUS
 from cluster_cli.services.spark.stores import stores
 from cluster_cli.services.spark.variables import READER, node_vars, servers_of, shared_vars, unit
+from cluster_cli.topology.kerberos import realm
 from cluster_cli.topology.model import Topology
 
 METRICS_UNIT, METRICS_FILE = unit("metrics"), "/run/cluster-spark-metrics/spark.prom"

@@ -5,13 +5,13 @@ from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.coordination import certificate_name
-from cluster_cli.contract.kerberos import realm, realm_vars, service_principal
 from cluster_cli.services.spark.network import NAME
 from cluster_cli.services.spark.properties import event_folder, job_properties, server_properties
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.cache import cached_per_topology
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.files import resolve_path
+from cluster_cli.topology.kerberos import realm, realm_vars, service_principal
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.spark import Spark
 

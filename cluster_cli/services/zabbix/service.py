@@ -162,4 +162,5 @@ ZABBIX = Service(
     stop_if_removed=(AGENT_UNIT, *SERVER_UNITS),
     applies_together=True,
     hooks={"alerts": "zabbix.api:zabbix_alerts", "before_down": "zabbix.api:disable_hosts"},
+    not_in_twin={"receivers of alerts and logs": ("zabbix.existing", "zabbix.server.receivers")},
 )

@@ -17,7 +17,7 @@ description:
   - Checks the archive. One that is not on this machine is fetched once, into the cache.
 options:
   _terms:
-    description: The role, the URL or path, the version, and the checksum. Without a URL or path, the role's default.
+    description: The role, the URL or path (empty for the role's default), the version, and the checksum.
     required: true
 """
 
