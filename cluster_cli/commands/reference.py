@@ -11,6 +11,7 @@ from typing import Any
 
 from cluster_cli.base.paths import PACKAGE
 from cluster_cli.commands.reference_alerts import alerts_page
+from cluster_cli.commands.reference_features import features_page
 from cluster_cli.commands.reference_verbs import verbs_page
 from cluster_cli.render.stages import STAGES
 from cluster_cli.topology import schema
@@ -300,6 +301,7 @@ def schema_file() -> str:
 
 
 PAGES: dict[str, Callable[[], str]] = {
+    "features.md": features_page,
     "topology.md": topology_page,
     schema.FILE_NAME: schema_file,
     "verbs.md": verbs_page,

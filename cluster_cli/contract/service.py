@@ -22,6 +22,7 @@ from cluster_cli.contract.declarations import (
 )
 from cluster_cli.contract.disks import DiskClaim, DiskUse
 from cluster_cli.contract.drills import DrillTarget
+from cluster_cli.contract.features import Cannot, Feature
 from cluster_cli.contract.frontends import ServiceFrontend
 from cluster_cli.contract.holdings import Holding
 from cluster_cli.contract.hooks import Hook
@@ -135,6 +136,10 @@ class Service:
         precheck: Checks the nodes before a run changes them.
         not_in_twin: The fields that reach beyond the cluster, which a rehearsal must leave out, by what its report
             calls them. `*` stands for every key or index.
+        in_twin: The fields that a twin gets instead of the cluster's, by the path of their section if it has that.
+        shown_in: The dashboard of another service that shows this one, if it has none of its own.
+        cannot: The shared features that lack the service, or a part of it. A service with `members` needs an entry
+            for each feature that its other fields do not provide.
         hooks: The service's code for each hook, as "MODULE:NAME" below cluster_cli/control.
         needs: The names of the services that must be set up first, if the topology has them. They come earlier in
             `SERVICES`, and never run in parallel with this service.
@@ -194,6 +199,9 @@ class Service:
     picture: Callable[[Topology], Iterable[Group | Link]] = no_items
     precheck: Precheck | None = None
     not_in_twin: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    in_twin: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    shown_in: str = ""
+    cannot: Mapping[Feature, Cannot] = field(default_factory=dict)
     hooks: Mapping[Hook, str] = field(default_factory=dict)
     needs: tuple[str, ...] = ()
     accounts: Callable[[Topology], Iterable[SystemAccount]] = no_items
@@ -255,6 +263,11 @@ class Cluster:
     def moving_addresses(self) -> Iterator[MovingAddresses]:
         """Yield the addresses that move between nodes."""
         return (row for service in self.services for row in service.moving_addresses(self.topology))
+
+    def gaps(self, feature: Feature) -> dict[str, Cannot]:
+        """Return the gaps of a feature that this topology has, by the service's name."""
+        declared = ((service, service.cannot[feature]) for service in self.services if feature in service.cannot)
+        return {it.name: gap for it, gap in declared if any((gap.found_at or it.members)(self.topology))}
 
     def members(self) -> tuple[Members, ...]:
         """Return each service's groups of nodes. Services in which only one node accepts writes come first."""

@@ -44,6 +44,7 @@ class Archive:
 
     Attributes:
         source: A URL or an absolute path. If it is empty, `default_archive` in control/ROLE/software.py gets it.
+            For software in several files, that module has `cached_files` instead.
     """
 
     role: str

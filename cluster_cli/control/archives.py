@@ -13,3 +13,9 @@ def fetch(archive: Archive) -> Path:
     if not archive.source:
         return Path(own.default_archive(archive.version, archive.checksum))
     return checked(local_copy(archive.source, own.HINT), archive.checksum, own.HINT, archive.source)
+
+
+def cached_files(archive: Archive, architecture: str) -> list[Path]:
+    """Fetch an archive, and return all files in the cache that its role reads. Raises ClusterError."""
+    own = import_module(f"{__package__}.{archive.role}.software")
+    return list(own.cached_files(archive, architecture)) if hasattr(own, "cached_files") else [fetch(archive)]

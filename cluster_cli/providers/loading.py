@@ -47,4 +47,7 @@ def save_lab_images(workspace: Workspace, root: Path, notify: Callable[[str], No
     from cluster_cli.providers.containers import bundled_images, workspace_lab
 
     engine, recipes = workspace_lab.open_lab(workspace).engine, workspace_lab.recipes_by_kind(workspace.topology)
-    return {kind: bundled_images.save(engine, recipe, root, notify) for kind, recipe in recipes.items()}
+    return {
+        kind: bundled_images.save(engine, recipe, root, notify, for_guest=for_guest)
+        for kind, (recipe, for_guest) in recipes.items()
+    }

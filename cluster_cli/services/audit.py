@@ -5,6 +5,7 @@ from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.declarations import Certificate, Listener, RestartableUnit
+from cluster_cli.contract.features import Cannot, without_drill
 from cluster_cli.contract.holdings import Holding, Locator
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.picture import Group, Layer, unit_line
@@ -109,4 +110,9 @@ AUDIT = Service(
     holdings=holdings,
     members=members,
     restartable_units=restartable_units,
+    cannot={
+        "backup": Cannot("each collector has all audit records", "name two collectors"),
+        "drills": without_drill("audit records"),
+    },
+    shown_in="watchers",
 )

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 
 from cluster_cli.contract.disks import DiskClaim, DiskUse, double_claims
+from cluster_cli.contract.features import without_drill
 from cluster_cli.contract.holdings import Holding, Locator
 from cluster_cli.contract.kernels import KernelNeed
 from cluster_cli.contract.members import Members
@@ -118,4 +119,6 @@ MOUNTS = Service(
     stores=stores,
     members=members,
     status=(mount_status("mounts", lambda topology, node: topology.nodes[node].mounts),),
+    cannot={"drills": without_drill("a node's own disks")},
+    shown_in="nodes",
 )

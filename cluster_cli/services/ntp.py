@@ -9,6 +9,7 @@ from cluster_cli.base.keys import hexadecimal_key
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.declarations import Confinement, Listener, RestartableUnit, SecretDeclaration
 from cluster_cli.contract.document import Document
+from cluster_cli.contract.features import Cannot, without_drill
 from cluster_cli.contract.limits import MAX_OFFSET_SECONDS
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.picture import Group, Layer, unit_line
@@ -166,4 +167,6 @@ NTP = Service(
         Confinement(("ntp",), "chronyd_t", rules=("(allow init_t chronyc_t (process2 (nnp_transition)))",)),
     ),
     not_in_twin={"outside time servers": ("time.upstream",)},
+    cannot={"backup": Cannot("time servers hold no data"), "drills": without_drill("the time")},
+    shown_in="nodes",
 )

@@ -2,13 +2,16 @@
 
 import html
 import re
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
 import pytest
 from ansible_collections.cluster.core.plugins.module_utils.units import SYSTEM_SERVICES
 
+from cluster_cli.contract.dashboards import declared_dashboards
 from tests.e2e.support.command import cluster, wait_for
+from tests.e2e.support.dashboards import count_rows, dashboard_queries, expand_variables
 from tests.e2e.support.status_page import Browser
 
 from .editing import try_edit
@@ -54,6 +57,25 @@ def test_the_status_page_knows_its_state(lab: Lab, subject: Subject, tmp_path: P
         return len(own) >= len(lines) and not any("not known" in text for text in own)
 
     wait_for(f"the page to show the state of {', '.join(paths)}", is_known, 120, every=2)
+
+
+def test_its_dashboards_have_data(lab: Lab, subject: Subject) -> None:
+    own = [it for it in declared_dashboards([subject.service]) if it.name == subject.service.name]
+    if not (own and subject.topology.monitoring):
+        pytest.skip("the example has no monitoring, or the group e2e/monitoring asks for its dashboards")
+    queries = list(dashboard_queries(own[0], subject.topology))
+
+    def empty() -> list[str]:
+        texts = [expand_variables(text) for _, text, _ in queries]
+        rows = count_rows(lab.stack, subject.topology.monitoring.nodes[0], texts)
+        assert all(isinstance(it, int) for it in rows), rows
+        return [
+            panel for (panel, _, may_be_empty), it in zip(queries, rows, strict=True) if not (it or may_be_empty)
+        ]
+
+    with suppress(AssertionError):
+        wait_for("data", lambda: not empty(), 180, every=5)
+    assert empty() == []
 
 
 def test_a_second_run_changes_nothing(lab: Lab, subject: Subject) -> None:

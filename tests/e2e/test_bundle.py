@@ -8,11 +8,7 @@ The site starts with the bundle and a topology. It has no image, no cache and no
 import json
 import os
 import shlex
-import subprocess
-import sys
 from collections.abc import Iterator
-from dataclasses import dataclass
-from pathlib import Path
 
 import pytest
 
@@ -20,6 +16,7 @@ from cluster_cli.render.workspace import Workspace
 from tests.figures import report
 from tests.paths import ROOT
 
+from .support.closed_site import Site, closed_site
 from .support.command import cluster
 
 SUBNET = "10.89.245.0/24"
@@ -34,33 +31,6 @@ REPOSITORY = "/var/lib/cluster-bundle"
 pytestmark = pytest.mark.skipif(os.getuid() != 0, reason="a network namespace needs root")
 
 
-@dataclass(frozen=True)
-class Site:
-    """The control machine of a closed site."""
-
-    folder: Path
-    pid: int
-
-    def run(self, command: str, code: int = 0) -> str:
-        """Run a shell command there, and return all its output."""
-        path = f"{self.folder}/program/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-        env = {"PATH": path, "HOME": str(self.folder), "LANG": "C.UTF-8"}
-        argv = ["nsenter", f"--target={self.pid}", "--net", "--mount", "sh", "-ec", f"cd; {command}"]
-        done = subprocess.run(argv, env=env, capture_output=True, text=True, timeout=1500, check=False)
-        assert done.returncode == code, done.stdout[-4000:] + done.stderr[-4000:]
-        return done.stdout + done.stderr
-
-    def on(self, node: str, command: str, code: int = 0) -> str:
-        """Run a shell command on a node."""
-        return self.run(f"podman exec e2e-closed-{node} sh -ec {shlex.quote(command)}", code)
-
-    def up(self, topology: str, options: str = "") -> dict[str, object]:
-        """Apply a topology, and return the summary."""
-        (self.folder / "topology.yml").write_text(topology)
-        self.run(f"cluster up -o json {options} >summary.json")
-        return dict(json.loads((self.folder / "summary.json").read_text()))
-
-
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     folder = tmp_path_factory.mktemp("closed")
@@ -69,25 +39,8 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     assert built.code == 0, built
     report("time for the bundle of the three-tier example", built.seconds, "s")
     report("size of that bundle", (folder / "software.tar").stat().st_size / 1e6, "MB")
-    argv = [
-        "unshare",
-        "--net",
-        "--mount",
-        "sh",
-        str(Path(__file__).parent / "support/closed_site.sh"),
-        str(folder),
-    ]
-    with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as holder:
-        assert holder.stdout
-        assert holder.stdout.readline() == "ready\n"
-        closed = Site(folder, holder.pid)
-        assert closed.run("podman images --quiet 2>/dev/null") == ""
-        python = Path(sys.executable).resolve()  # without the packages of this environment
-        closed.run(f"tar -xf software.tar; PYTHON={python} cluster-bundle/install program; rm -r cluster-bundle")
-        try:
-            yield closed
-        finally:
-            closed.run("cluster down --yes; podman rmi --all --force")
+    with closed_site(folder, "e2e-closed") as closed:
+        yield closed
 
 
 def test_the_example_comes_up(site: Site) -> None:

@@ -31,6 +31,15 @@ web:
 playbooks:
   call: {file: own.yml}
 """
+DATABASE = """\
+name: e2e-rehearse-data
+provider: podman
+hardening: {enabled: false}
+nodes: {"n[1:3]": {}, lb1: {}}
+load_balancers: {edge: {nodes: [lb1]}}
+databases: {main: {nodes: [n1, n2, n3], through: edge, settings: {innodb_buffer_pool_size: 64M}}}
+slo: {outage: 30s, failed_requests: 100}
+"""
 # It names an address of production, as playbooks do.
 PLAYBOOK = f"""\
 - hosts: all
@@ -109,3 +118,12 @@ def test_a_frontend_that_denies_everything_and_a_change_that_the_twin_lacks_both
     code, report = rehearse(stack)
     assert (code, report["change"], report["untried"]) == (1, "partly_reproduced", ["firewall.clients"])
     assert [client["error"] for client in report["clients"]] == ["status 403 instead of 200"]
+
+
+def test_a_change_of_a_database_is_rehearsed_under_a_writer(tmp_path):
+    (tmp_path / "old.yml").write_text(DATABASE)
+    (tmp_path / "topology.yml").write_text(DATABASE.replace("64M}", "64M, max_connections: 200}"))
+    options = ("--before", tmp_path / "old.yml", "--subnet", TWIN, "--outage", "30s", "-o", "json")
+    done = cluster("rehearse", tmp_path, *options, timeout=1800)
+    assert (done.code, done.json["change"]) == (0, "reproduced"), done
+    assert {client["lost"] for client in done.json["clients"] if client["requests"]} - {None} == {0}

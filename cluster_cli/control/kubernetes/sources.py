@@ -42,10 +42,15 @@ def checked_copy(location: str, accepted: Collection[str]) -> Path:
     return files[0]
 
 
+def locations(source: str, version: str, processor: str) -> list[str]:
+    """Return where the programs are, below a URL or a directory that is laid out as the makers' downloads."""
+    return [f"{source.rstrip('/')}/v{version}/bin/linux/{processor}/{name}" for name in PROGRAMS]
+
+
 def programs(source: str, version: str, processor: str, accepted: Collection[str]) -> Iterator[Payload]:
-    """Yield the programs of a version, from a URL or a directory that is laid out as the makers' downloads."""
-    for name in PROGRAMS:
-        path = checked_copy(f"{source.rstrip('/')}/v{version}/bin/linux/{processor}/{name}", accepted)
+    """Yield the programs of a version."""
+    for name, location in zip(PROGRAMS, locations(source, version, processor), strict=True):
+        path = checked_copy(location, accepted)
         yield Payload(f"v{version}/{name}", path, checksum_of(path))
 
 

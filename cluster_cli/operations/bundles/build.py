@@ -71,7 +71,7 @@ def collect(workspace: Workspace, needs: Needs, architecture: str, root: Path) -
     program, archives = collect_program(root), {}
     for archive in needs.archives:
         tell(f"fetching the archive of {archive.role}")
-        archives[archive.key] = collect_archive(archive, root)
+        archives[archive.key] = collect_archive(archive, architecture, root)
     return Contents(
         schema_version=SCHEMA_VERSION,
         created=datetime.now(UTC).isoformat(timespec="seconds"),

@@ -51,8 +51,7 @@ def open_supply(workspace: Workspace) -> Supply:
 
 def deliver(run: Run, stage: str, supply: Supply, nodes: Sequence[str], *, full: bool) -> None:
     """Fill the cache with the archives, and the nodes with the packages. `full` also repairs damaged copies."""
-    for archive in supply.needs.archives:
-        fill_cache(supply.bundle, archive)
+    fill_cache(supply.bundle)
     hosts = [run.workspace.host(node) for node in nodes]
     present = ssh.on_all(hosts, lambda host: look(host, supply))  # refuses before any node is changed
 

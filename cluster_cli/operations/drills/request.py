@@ -16,6 +16,7 @@ from cluster_cli.operations.drills.consent import (
 )
 from cluster_cli.operations.drills.limits import DEFAULT_SECONDS, MAX_SECONDS
 from cluster_cli.operations.drills.series import HTML_FILE, run_all
+from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.outcome import Measured
 from cluster_cli.runs.run import record_run
@@ -73,6 +74,9 @@ def run_drills(workspace: Workspace, request: DrillRequest) -> Measured:
     if host:
         refuse_without_driver(workspace.topology, host.name)
     seed = SystemRandom().randrange(SEED_LIMIT) if request.seed is None else request.seed
+    for service, gap in cluster_of(workspace.topology).gaps("drills").items():
+        if service in {name.partition("/")[0] for name in request.names}:
+            raise ClusterError(gap.reason, why=gap.hint, hint="see all drills: cluster drill", code=Exit.USAGE)
     selected = catalogue.select_drills(all_drills, request.names, request.number, seed)
     refuse_unrunnable(selected, force=request.force)
     needs_health = any(drill.fault.needs_health for drill in selected)

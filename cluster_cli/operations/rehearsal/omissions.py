@@ -2,6 +2,8 @@
 
 import re
 from collections.abc import Iterator
+from functools import reduce
+from operator import getitem
 from pathlib import Path
 from typing import Any
 
@@ -62,6 +64,15 @@ def omitted_paths(values: Values) -> Iterator[FieldPath]:
     """Yield the paths in a topology that `omit` deletes whatever their values are, or that a twin replaces."""
     for pattern in (*REPLACED, *(pattern for patterns in OMITTED.values() for pattern in patterns)):
         yield from matches(values, pattern.split("."))
+
+
+def substitute(values: Values) -> Iterator[FieldPath]:
+    """Set the fields that services declare for a twin, and yield their paths."""
+    for pattern, fields in (item for service in SERVICES for item in service.in_twin.items()):
+        for path in matches(values, pattern.split(".")):
+            section: Any = reduce(getitem, path, values)  # type: ignore[arg-type]
+            section.update(fields)
+            yield from ((*path, name) for name in fields)
 
 
 def omit(values: Values, topology: Path) -> Iterator[str]:

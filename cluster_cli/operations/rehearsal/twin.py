@@ -13,22 +13,26 @@ from typing import Any
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.topology_file import read_text
-from cluster_cli.operations.rehearsal.omissions import NODE_FIELDS, Values, delete, omit, omitted_paths
+from cluster_cli.contract.disks import DiskUse
+from cluster_cli.operations.rehearsal.omissions import NODE_FIELDS, Values, delete, omit, omitted_paths, substitute
 from cluster_cli.providers.traits import CONTAINER_ENGINES
+from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.designs import read_merged
 from cluster_cli.render.load import TopologyError
 from cluster_cli.render.node_edits.removing import remove
 from cluster_cli.render.overrides import yaml_lines
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.operator_secrets import refuse_missing_secrets
+from cluster_cli.services import SERVICES
 from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet
+from cluster_cli.topology.disks import LAB_DISK
 from cluster_cli.topology.merging import from_file
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath, Problem
 from cluster_cli.topology.references import node_references
 from cluster_cli.topology.walks import backends, networks
 
-KEPT_NODES, FIRST_HOST, MAX_ROUNDS = 3, 11, 20
+KEPT_NODES, FIRST_HOST, MAX_ROUNDS, DISK_SIZE = 3, 11, 20, "4g"
 # The sections and fields whose nodes are alike, and neither vote nor hold data.
 LARGE_GROUPS = {"web", "applications", "playbooks", "backends", "partitions", "workers", "nodemanagers", "mount"}
 
@@ -115,6 +119,9 @@ class Twin:
             raise ClusterError(message, hint="choose another with --subnet", code=Exit.USAGE)
         self.table = {address: str(self.subnet[FIRST_HOST + index]) for index, address in enumerate(addresses)}
         self.table |= dict.fromkeys(map(str, subnets), str(self.subnet))
+        devices = dict.fromkeys(use.device for version in self.versions for use in disks_of(version))
+        self.table |= {device: f"{LAB_DISK}disk{number}" for number, device in enumerate(devices, 1)}
+        self.note(*[f"the disks {', '.join(devices)}, for which it has files of {DISK_SIZE}"] * bool(devices))
         self.note("the data, and the number and the work of real clients")
         if self.surplus:
             self.note(f"{count(len(self.surplus), 'node')} of large groups: {', '.join(self.surplus)}")
@@ -125,10 +132,12 @@ class Twin:
 
     def write(self, topology: Topology, bundle: str) -> Workspace:
         """Replace the cluster's topology at `path`, where its files have been unpacked, with the twin's."""
+        for gap in cluster_of(topology).gaps("rehearsal").values():
+            raise refusal(str(gap))
         self.originals.append(original := self.read_values())
         values = self.smaller(original, topology)
         self.note(*omit(values, self.path))
-        self.omitted.update(omitted_paths(original))
+        self.omitted.update(omitted_paths(original), substitute(values))
         self.omitted.update(("playbooks", it) for it in topology.playbooks if it not in values["playbooks"])
         for path, _, backend in backends(topology):
             outside = [name for name, server in backend.servers.items() if server.address]
@@ -140,6 +149,9 @@ class Twin:
         for name, address in cluster_addresses(topology).items():
             if name in values["nodes"]:
                 values["nodes"][name]["address"] = self.table[str(address)]
+        for use in (use for version in self.versions for use in disks_of(version) if use.node in values["nodes"]):
+            disks = values["nodes"][use.node].setdefault("disks", {})
+            disks[self.table[use.device].removeprefix(LAB_DISK)] = {"size": DISK_SIZE}
         system = values.setdefault("system", {})
         release = system.pop("release", None) or topology.lab.release
         system["bundle"] = bundle
@@ -190,8 +202,19 @@ class Twin:
                 self.note(f"{'.'.join(map(str, path))}: {problem.message}")
             else:
                 return workspace
-        hint = "try the change on a canary instead: cluster fleet up"
-        raise ClusterError("no lab can be a twin of this cluster", why=str(problem), hint=hint, code=Exit.USAGE)
+        raise refusal(str(problem))
+
+
+def refusal(why: str) -> ClusterError:
+    """Return the error that there can be no twin."""
+    hint = "try the change on a canary instead: cluster fleet up"
+    return ClusterError("no lab can be a twin of this cluster", why=why, hint=hint, code=Exit.USAGE)
+
+
+def disks_of(topology: Topology) -> list[DiskUse]:
+    """Return the disks of machines that services format. A LUN is not among them, because a twin makes its own."""
+    uses = (use for service in SERVICES for use in service.disks(topology))
+    return [use for use in uses if not use.device.startswith((LAB_DISK, "/dev/mapper/san-"))]
 
 
 def as_text(values: Values) -> str:

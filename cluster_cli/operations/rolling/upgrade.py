@@ -16,6 +16,7 @@ from cluster_cli.operations.rolling.turns import change_nodes
 from cluster_cli.operations.rolling.version_upgrade import VersionUpgrade
 from cluster_cli.operations.upgrade import packages, progress
 from cluster_cli.operations.upgrade.plan import UpgradePlan, plan_lines
+from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.workspace import Workspace, command_line
 from cluster_cli.runs.identity import confirm_secrets
 
@@ -70,6 +71,8 @@ def upgrade(request: Upgrade) -> Upgraded:
         wait_for_installations(workspace)
     plan, timeline = upgrader.plan(), Timeline()
     tell(*plan_lines(plan))
+    for gap in () if request.version else cluster_of(workspace.topology).gaps("upgrade").values():
+        tell(f"note: {gap}")
     if plan.nodes:
         warn_unapplied_changes(workspace)
     else:

@@ -296,13 +296,16 @@ class Lab:
     def ensure_image(self, recipe: Recipe, suite: str, notify: Notify, *, for_guest: bool) -> None:
         """Build the recipe's image if it is missing, and with `for_guest` also the guests' image on top of it."""
         key, tell = recipe.reference, partial(notify, "")
-        if key not in self._images and self.bundle:
-            from cluster_cli.providers.containers import bundled_images
+        if key in (known := self._guest_images if for_guest else self._images):
+            return
+        if self.bundle:
+            from cluster_cli.providers.containers.bundled_images import kind_of, load
 
-            self._images[key] = bundled_images.load(self.engine, self.bundle, recipe, tell)
+            known[key] = load(self.engine, self.bundle, kind_of(recipe, for_guest=for_guest), tell)
+            return
         if key not in self._images:
             self._images[key] = image.ensure_image(self.engine, recipe, tell)
-        if for_guest and key not in self._guest_images:
+        if for_guest:
             from cluster_cli.providers.containers.guests.image import ensure_image
 
             self._guest_images[key] = ensure_image(self.engine, self._images[key], PLATFORMS[suite], tell)

@@ -74,12 +74,16 @@ def suites_with_mariadb(topology: Topology) -> set[str]:
     return {suite for suite in MARIADB_SUITES if modes.get(suite) == {"galera"}}
 
 
-def recipes_by_kind(topology: Topology) -> dict[str, Recipe]:
-    """Return the recipes of the images of a lab's nodes."""
-    mariadb_suites = suites_with_mariadb(topology)
-    plain = (image.make_recipe(topology.lab.image, suite) for suite in {*map(topology.release_of, topology.nodes)})
-    recipes = (image.with_mariadb(recipe) if recipe.suite in mariadb_suites else recipe for recipe in plain)
-    return {recipe.kind: recipe for recipe in recipes}
+def recipes_by_kind(topology: Topology) -> dict[str, tuple[Recipe, bool]]:
+    """Return the recipes of the images of a lab's nodes, each with whether it is for guests."""
+    from cluster_cli.providers.containers.bundled_images import kind_of  # few labs have a bundle
+
+    mariadb_suites, found = suites_with_mariadb(topology), {}
+    for suite, for_guest in {(topology.release_of(it), not topology.shares_kernel(it)) for it in topology.nodes}:
+        recipe = image.make_recipe(topology.lab.image, suite)
+        recipe = image.with_mariadb(recipe) if recipe.suite in mariadb_suites else recipe
+        found[kind_of(recipe, for_guest=for_guest)] = (recipe, for_guest)
+    return found
 
 
 def available_engine(provider: str) -> str:

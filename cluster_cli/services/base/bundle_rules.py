@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from cluster_cli.contract.service import Cluster
+from cluster_cli.contract.service import Cluster, no_items
 from cluster_cli.topology.platforms import declared_platform, release_field
 from cluster_cli.topology.problems import Problem
 
@@ -14,7 +14,7 @@ def check_bundle(cluster: Cluster) -> Iterator[Problem]:
 
 
 def check_bundle_can_hold(cluster: Cluster) -> Iterator[Problem]:
-    """Report the systems, lab nodes and sources whose software `cluster bundle` cannot collect."""
+    """Report the systems and sources whose software `cluster bundle` cannot collect."""
     topology = cluster.topology
     by_field = {release_field(topology, node): declared_platform(topology, node) for node in topology.nodes}
     for path, platform in by_field.items():
@@ -23,20 +23,10 @@ def check_bundle_can_hold(cluster: Cluster) -> Iterator[Problem]:
         elif platform.os_id != "debian":
             hint = "use Debian, or give the site a mirror of the packages in place of a bundle"
             yield Problem(path, f"a bundle cannot hold the packages of {platform.title}", hint)
-    if topology.traits.builds_images and (own := [n for n in topology.nodes if not topology.shares_kernel(n)]):
-        message = "a bundle cannot hold the image of a lab node with its own kernel"
-        yield Problem(("nodes", own[0]), message, "run this lab without a bundle")
     if topology.runners:
         hint = "remove `runners`, and run `cluster` on a machine at the site"
         yield Problem(
             ("runners",), "a bundle cannot hold the software of runners, and their jobs cannot read it", hint
         )
-    if kubernetes := topology.kubernetes:
-        sources = kubernetes.sources
-        is_remote = any("://" in (source or "") for source in (sources.programs, sources.helm))
-        if is_remote or not (sources.programs and (sources.archives or sources.repository or sources.mirrors)):
-            yield Problem(
-                ("kubernetes", "sources"),
-                "a bundle cannot hold the programs and images of Kubernetes",
-                "set `programs` and `archives` in `kubernetes.sources` to directories, and copy them to the site",
-            )
+    for gap in cluster.gaps("bundle").values():
+        yield from (Problem(path, gap.reason, gap.hint) for path in (gap.found_at or no_items)(topology))

@@ -136,4 +136,5 @@ CEPH = Service(
     stop_if_removed=(REPORTER, *map(unit, DAEMONS)),
     starts_jointly=True,
     applies_together=True,
+    dashboards="cluster_cli.services.ceph.dashboards",
 )

@@ -6,20 +6,25 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 from cluster_cli.contract.declarations import SecretDeclaration
+from cluster_cli.contract.features import Cannot, local_software
 from cluster_cli.contract.kernels import CONTAINERS, NFTABLES, KernelNeed
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.snapshots import Snapshots
-from cluster_cli.contract.software import LabProgram
+from cluster_cli.contract.software import Archive, LabProgram
 from cluster_cli.services.kubernetes.alerts import METRIC, alerts
+from cluster_cli.services.kubernetes.configuration import builds_software
 from cluster_cli.services.kubernetes.holdings import holdings
+from cluster_cli.services.kubernetes.lab import PINS
 from cluster_cli.services.kubernetes.members import NAME, drills, members
 from cluster_cli.services.kubernetes.network import SECTION, frontends, listeners
 from cluster_cli.services.kubernetes.precheck import AUTHORITY, PRECHECK
 from cluster_cli.services.kubernetes.rules import rules
 from cluster_cli.services.kubernetes.status import PROGRAM, STATUS
 from cluster_cli.services.kubernetes.variables import shared_vars
+from cluster_cli.topology.kubernetes import Kubernetes
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.problems import FieldPath
 from cluster_node.kubernetes.names import KUBELET_CERTIFICATE, SERVER_FILES
 from cluster_node.kubernetes.tools import ETCD_DATA, KUBELET
 
@@ -27,6 +32,7 @@ UNITS = ("containerd", "cluster-pods", "kubelet")
 DOCKER_UNIT = "docker"  # it needs containerd with other settings
 RENEW_TIMER, METRICS_TIMER = "cluster-kubernetes-renew.timer", "cluster-kubernetes-metrics.timer"
 METRICS_FILE = "/run/cluster-kubernetes-metrics/kubernetes.prom"
+HELM = "helm"  # in place of the version of its archive
 
 
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
@@ -51,7 +57,31 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
         (*UNITS, *([RENEW_TIMER] if votes else []), *([METRICS_TIMER] if is_watched else [])),
         (METRICS_FILE,) if is_watched else (),
         conflicts=("kubelet", "k3s", DOCKER_UNIT),
+        archives=tuple(archives(topology, kubernetes)),
     )
+
+
+def archives(topology: Topology, kubernetes: Kubernetes) -> Iterator[Archive]:
+    """Yield the software that the control machine builds or downloads."""
+    sources = kubernetes.sources
+    if builds_software(topology, kubernetes):
+        yield Archive("kubernetes", "", kubernetes.version, "")
+    for source, version in ((sources.programs, kubernetes.version), (sources.helm, HELM)):
+        if source and "://" in source:
+            yield Archive("kubernetes", source, version, " ".join(sources.checksums))
+
+
+def other_version(topology: Topology) -> Iterator[FieldPath]:
+    """Yield the field of a version for which a closed lab has no images."""
+    if (kubernetes := topology.kubernetes) and not (kubernetes.sources.archives or kubernetes.version in PINS):
+        yield ("kubernetes", "version")
+
+
+def images_from_the_internet(topology: Topology) -> Iterator[FieldPath]:
+    """Yield the field that would have to name another source of images."""
+    if (kubernetes := topology.kubernetes) and not builds_software(topology, kubernetes):
+        sources = kubernetes.sources
+        yield from () if sources.archives or sources.repository or sources.mirrors else [("kubernetes", "sources")]
 
 
 def kernels(topology: Topology) -> Iterator[KernelNeed]:
@@ -173,4 +203,16 @@ KUBERNETES = Service(
     applies_together=True,
     hooks={"upgrade": "kubernetes.upgrade:VERSION"},
     lab_programs=(LabProgram("micromamba", "Kubernetes"),),
+    dashboards="cluster_cli.services.kubernetes.dashboards",
+    cannot={
+        "runners": local_software("kubernetes"),
+        "rehearsal": Cannot(
+            f"without your own `archives`, a twin has only Kubernetes {' or '.join(PINS)}", "", other_version
+        ),
+        "bundle": Cannot(
+            "a bundle cannot hold the images of Kubernetes from a registry",
+            "set `archives` in `kubernetes.sources` to a directory with them, or name a registry at the site",
+            images_from_the_internet,
+        ),
+    },
 )

@@ -10,6 +10,7 @@ from cluster_cli.contract.declarations import (
     SystemAccount,
     Target,
 )
+from cluster_cli.contract.features import Cannot
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.load_balancer import backend_rules, load_rules, route_rules, rules, tls_rules
 from cluster_cli.services.load_balancer.alerts import alerts
@@ -136,4 +137,5 @@ LOAD_BALANCER = Service(
             ),
         ),
     ),
+    cannot={"backup": Cannot("load balancers hold no data")},
 )

@@ -145,4 +145,5 @@ LOGS = Service(
     holdings=holdings,
     stores=stores,
     not_in_twin={"receivers of alerts and logs": ("logs.ship",)},
+    shown_in="watchers",
 )

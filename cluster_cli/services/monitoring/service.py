@@ -6,6 +6,7 @@ All nodes run exporters. The monitoring nodes also run Prometheus and Alertmanag
 from collections.abc import Iterator, Sequence
 
 from cluster_cli.contract.declarations import SystemAccount, Target
+from cluster_cli.contract.features import Cannot, without_drill
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.picture import Group, Layer, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
@@ -125,4 +126,8 @@ MONITORING = Service(
     data_advice=DATA_ADVICE,
     without_data=("node_exporter", "mysqld_exporter", "blackbox_exporter"),
     not_in_twin={"receivers of alerts and logs": ("monitoring.receivers",)},
+    cannot={
+        "backup": Cannot("metrics expire, and each monitoring node has all of them"),
+        "drills": without_drill("Prometheus"),
+    },
 )

@@ -16,6 +16,7 @@ from cluster_cli.contract.declarations import (
 )
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.drills import DrillClient, DrillTarget
+from cluster_cli.contract.features import Cannot, local_software
 from cluster_cli.contract.kernels import KernelNeed
 from cluster_cli.contract.log_search import RECEIVER_SECRET, SEARCH_PORT, log_search, search_nodes
 from cluster_cli.contract.members import Members, is_node_healthy, majority
@@ -210,4 +211,13 @@ OPENSEARCH = Service(
     stores=stores,
     stop_if_removed=(UPKEEP, PROXY, SERVER),
     lab_programs=(LabProgram("micromamba", "OpenSearch"),),
+    dashboards="cluster_cli.services.opensearch.dashboards",
+    cannot={
+        "backup": Cannot("the receivers fill the log index again from their files"),
+        "upgrade": Cannot(
+            "OpenSearch is no package, so `cluster upgrade` keeps its version",
+            "change `logs.search.version`, and run `cluster up`",
+        ),
+        "runners": local_software("logs", "search"),
+    },
 )

@@ -218,4 +218,5 @@ PACEMAKER = Service(
     hooks={"after_stage": "pacemaker.drbd:wait_for_copies"},
     moving_addresses=moving_addresses,
     lab_programs=(LabProgram("ipmi_sim", "Pacemaker", CONTROLLER_PACKAGE),),
+    dashboards="cluster_cli.services.pacemaker.dashboards",
 )

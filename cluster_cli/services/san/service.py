@@ -8,6 +8,7 @@ from cluster_cli.base.errors import ClusterError
 from cluster_cli.contract.alerts import Alert, urgent_seconds
 from cluster_cli.contract.declarations import Listener, SecretDeclaration
 from cluster_cli.contract.drills import DRILL_FOLDER, DrillClient, DrillTarget, group_files_client
+from cluster_cli.contract.features import Cannot
 from cluster_cli.contract.kernels import KernelNeed
 from cluster_cli.contract.members import Members
 from cluster_cli.contract.picture import Group, Layer, Link, node_line, unit_line
@@ -183,4 +184,13 @@ SAN = Service(
     not_backed_up={luns.DATA: "the files on the LUNs are backed up from the nodes that mount them"},
     waits_for_peers=(luns.UNIT,),
     without_data=("san",),
+    dashboards="cluster_cli.services.san.dashboards",
+    cannot={
+        "rehearsal": Cannot(
+            "a twin cannot reach an existing array",
+            "",
+            lambda topology: [("san", "array")] if topology.san and topology.san.array else [],
+        )
+    },
+    in_twin={"san.target": {"networks": ["cluster"]}},
 )

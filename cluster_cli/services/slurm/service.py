@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from cluster_cli.base.keys import hexadecimal_key
 from cluster_cli.contract.declarations import RestartableUnit, SecretDeclaration, SystemAccount
+from cluster_cli.contract.features import Cannot
 from cluster_cli.contract.kernels import CONTAINERS, KernelNeed
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.secret_names import SLURM_TOKEN_KEY, SLURM_USER
@@ -152,4 +153,10 @@ SLURM = Service(
     hooks={"bench": "slurm.bench:BENCH"},
     without_data=("slurm_compute",),
     not_in_twin={"mail servers": ("slurm.mail",)},
+    dashboards="cluster_cli.services.slurm.dashboards",
+    cannot={
+        "backup": Cannot(
+            "an old queue of Slurm would run its jobs again; accounting and homes are in other backups"
+        )
+    },
 )

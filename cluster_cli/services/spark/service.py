@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from cluster_cli.base.keys import hexadecimal_key
 from cluster_cli.contract.declarations import Certificate, RestartableUnit, SecretDeclaration, SystemAccount
+from cluster_cli.contract.features import Cannot, local_software
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.software import Archive
@@ -120,4 +121,12 @@ SPARK = Service(
     backed_up=(DATA,),
     data_advice={"spark": "To keep its history, copy its event logs to the new directory"},
     stop_if_removed=(METRICS_UNIT, *TOKEN_UNITS, *map(unit, ("worker", "history", "master"))),
+    dashboards="cluster_cli.services.spark.dashboards",
+    cannot={
+        "upgrade": Cannot(
+            "Spark is no package, so `cluster upgrade` keeps its version",
+            "change `spark.version`, and run `cluster up`",
+        ),
+        "runners": local_software("spark"),
+    },
 )

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.declarations import Certificate, Confinement, Listener, RestartableUnit
+from cluster_cli.contract.features import Cannot
 from cluster_cli.contract.picture import (
     CLIENTS,
     Group,
@@ -136,4 +137,8 @@ WEB = Service(
             ),
         ),
     ),
+    cannot={
+        "backup": Cannot("`up` copies the pages from `site`", "put other files on a share, or into `backup.files`")
+    },
+    shown_in="clients",
 )

@@ -7,6 +7,7 @@ from cluster_cli.contract.alerts import Alert, urgent_seconds
 from cluster_cli.contract.declarations import Certificate, RestartableUnit, SecretDeclaration, SystemAccount
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.drills import DrillClient, DrillTarget
+from cluster_cli.contract.features import Cannot
 from cluster_cli.contract.members import Members, is_node_healthy
 from cluster_cli.contract.picture import Group, Layer, Link, unit_line
 from cluster_cli.contract.service import Cluster, Role, Service
@@ -163,4 +164,6 @@ ZABBIX = Service(
     applies_together=True,
     hooks={"alerts": "zabbix.api:zabbix_alerts", "before_down": "zabbix.api:disable_hosts"},
     not_in_twin={"receivers of alerts and logs": ("zabbix.existing", "zabbix.server.receivers")},
+    dashboards="cluster_cli.services.zabbix.dashboards",
+    cannot={"backup": Cannot("Zabbix has no backup of its own; its data is in that of its database")},
 )

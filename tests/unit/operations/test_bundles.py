@@ -139,14 +139,12 @@ def test_other_systems_are_refused_with_or_without_the_field(tmp_path: Path, new
             needs_of(workspace_of(tmp_path, variant))
 
 
-def test_labs_that_build_more_than_a_node_image_are_refused(tmp_path: Path) -> None:
-    with pytest.raises(ClusterError, match="of Kubernetes"):
-        needs_of(Workspace.open(ROOT / "tests/conformance/examples/kubernetes.yml"))
-    with pytest.raises(ClusterError, match="its own kernel"):
-        needs_of(workspace_of(tmp_path, "name: shop\nprovider: podman\nnodes: {one: {kernel: own}}\n"))
+def test_a_node_with_its_own_kernel_needs_its_own_image(tmp_path: Path) -> None:
+    text = "name: shop\nprovider: podman\nnodes: {one: {kernel: own}, two: {}}\n"
+    assert needs_of(workspace_of(tmp_path, text)).images == {"debian:bookworm", "debian:bookworm+kernel"}
 
 
-@pytest.mark.parametrize("role", ["hadoop", "opensearch", "spark"])
+@pytest.mark.parametrize("role", ["hadoop", "kubernetes", "opensearch", "spark"])
 def test_archives_are_needed(role: str) -> None:
     needs = needs_of(Workspace.open(ROOT / f"tests/conformance/examples/{role}.yml"))
     assert role in {archive.role for archive in needs.archives}
@@ -175,14 +173,16 @@ def test_a_role_finds_its_archive_after_the_source_is_gone(tmp_path: Path, role:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         url = f"http://127.0.0.1:{server.server_port}/archive.tgz"
         archive = Archive(role, url, "1.0", hashlib.sha512(PACKAGE).hexdigest())
-        member = archives.collect_archive(archive, tmp_path / "work")
+        member = archives.collect_archive(archive, "amd64", tmp_path / "work")
         server.shutdown()
     bundle = open_bundle(write(tmp_path, archive_members={archive.key: member}))
     shutil.rmtree(tmp_path / "cache")
     with pytest.raises(ClusterError, match="cannot be fetched"):
-        archives.collect_archive(archive, tmp_path / "again")
-    archives.fill_cache(bundle, archive)
-    assert (tmp_path / "again" / archives.collect_archive(archive, tmp_path / "again")).read_bytes() == PACKAGE
+        archives.collect_archive(archive, "amd64", tmp_path / "again")
+    archives.fill_cache(bundle)
+    assert (
+        tmp_path / "again" / archives.collect_archive(archive, "amd64", tmp_path / "again")
+    ).read_bytes() == PACKAGE
 
 
 @pytest.mark.skipif(not shutil.which("dpkg-deb"), reason="needs dpkg-deb")

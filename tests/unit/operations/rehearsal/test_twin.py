@@ -18,7 +18,6 @@ from cluster_cli.topology.addresses import cluster_addresses
 from cluster_cli.topology.templates import copy_template_files, render_template, template_names
 
 SUBNET = IPv4Network("10.200.0.0/24")
-WITHOUT_TWIN = ("drbd", "kubernetes", "lvs", "san")  # a bundle cannot hold their images
 PRODUCTION = """\
 name: shop
 network: {subnet: 10.0.0.0/24}
@@ -93,7 +92,7 @@ def test_the_nodes_that_a_change_singles_out_stay():
     assert surplus_nodes([parse(PRODUCTION), parse(new)]) == ["web4", "web5", "web6", "web8"]
 
 
-@pytest.mark.parametrize("template", [name for name in template_names() if name not in WITHOUT_TWIN])
+@pytest.mark.parametrize("template", template_names())
 def test_every_template_has_a_twin(template, tmp_path):
     (folder := tmp_path / "shop").mkdir()
     (folder / "topology.yml").write_text(render_template(template, "shop"))
@@ -110,14 +109,6 @@ def test_the_applied_files_stay_when_the_present_ones_change(production):
     (production.paths.topology.parent / "site/index.html").write_text("second")
     assert applied_files(production)["site/index.html"] == b"first"
     assert set(applied_files(production)) == {"topology.yml", "site/index.html", "app.yml", "dns.yml", DIGESTS}
-
-
-def test_a_twin_that_would_lack_a_whole_service_is_refused(tmp_path):
-    (folder := tmp_path / "shop").mkdir()
-    (folder / "topology.yml").write_text(render_template("kubernetes", "shop"))
-    copy_template_files("kubernetes", folder)
-    with pytest.raises(ClusterError, match="no lab can be a twin(.|\n)*images of Kubernetes"):
-        twin_of(Workspace.open(folder), tmp_path / "twin")
 
 
 def untried_after(production, tmp_path, edit):
