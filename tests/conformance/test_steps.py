@@ -18,6 +18,7 @@ from .editing import try_edit
 from .edits import edits_by_example
 from .lab import Lab
 from .subject import Subject
+from .upgrading import MAX_OUTAGE, upgrade_all
 
 
 def test_it_is_set_up_and_verified(lab: Lab, subject: Subject) -> None:
@@ -105,6 +106,14 @@ def test_an_edit_loses_nothing_without_a_question(lab: Lab, subject: Subject) ->
         try_edit(lab, edit, partial(assert_data_is_kept, lab, subject))
     assert_data_is_kept(lab, subject)
     lab.assert_up_changes_nothing()
+
+
+def test_it_is_upgraded_under_its_clients(lab: Lab, subject: Subject) -> None:
+    noticed, outdated = lab.once("upgrade", partial(upgrade_all, lab))
+    assert noticed.unmeasured == {}
+    assert [client.name for client in noticed.clients if client.lost or client.outage > MAX_OUTAGE] == [], noticed
+    assert {node: units for node in subject.roles if (units := outdated[node] & subject.units(node))} == {}
+    assert_data_is_kept(lab, subject)
 
 
 def test_it_survives_the_loss_of_a_node(lab: Lab, subject: Subject) -> None:

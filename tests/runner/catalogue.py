@@ -18,7 +18,8 @@ from tests.runner.group import Group, When
 CORE = ("conformance/web", "conformance/database")
 EDITS, EDIT_STEP = "tests/conformance/edits", "test_an_edit_loses_nothing_without_a_question"
 STEPS, ACCESS = "tests/conformance/test_steps.py", "tests/conformance/access"
-STEPS_BEFORE_EDITS = ("test_it_is_set_up_and_verified", "test_each_node_has_the_data_that_is_written")
+UPGRADE_STEPS = ("test_its_dashboards_have_data", "test_it_is_upgraded_under_its_clients")
+FIRST_STEPS = ("test_it_is_set_up_and_verified", "test_each_node_has_the_data_that_is_written")
 SHARED_LABS = {  # the end-to-end modules that share a lab, by the name of their group
     "first": ("up", "faults"),
     "changes": ("recovery", "node_changes", "upgrade"),
@@ -71,7 +72,7 @@ def checks() -> Iterator[Group]:
 
 
 def conformance() -> Iterator[Group]:
-    """Yield a group for each example of the conformance suite, and others for its access and its edits."""
+    """Yield a group for each example of the conformance suite, and others for its access, upgrade and edits."""
     suite = relative(sorted(ROOT.glob("tests/conformance/*.py")))
     access = relative(sorted(ROOT.glob(f"{ACCESS}/*.py")))
     for example in examples().values():
@@ -80,7 +81,7 @@ def conformance() -> Iterator[Group]:
         group = Group(
             name,
             When.CORE if name in CORE else When.CHANGED,
-            (*argv, f"not {EDIT_STEP}"),
+            (*argv, f"not ({' or '.join((EDIT_STEP, *UPGRADE_STEPS))})"),
             f"The services {', '.join(services)}.",
             (*suite, *relative([example.path]), *services, *example.roles, *declared_owners().get(name, ())),
             tuple(file for file in suite if "/test_" in file),
@@ -96,12 +97,19 @@ def conformance() -> Iterator[Group]:
             owns=(*group.owns, *access),
             tests=tuple(file for file in access if "/test_" in file),
         )
+        yield replace(
+            group,
+            name=f"upgrades/{example.name}",
+            when=When.CHANGED,
+            argv=(*argv, " or ".join((*FIRST_STEPS, *UPGRADE_STEPS))),
+            owns=(*group.owns, "cluster_cli/operations/rolling/*", "cluster_cli/operations/upgrade/*"),
+        )
         if edited := [service for service in services if example.name in edits_by_example(service)]:
             yield replace(
                 group,
                 name=f"edits/{example.name}",
                 when=When.CHANGED,
-                argv=(*argv, " or ".join((*STEPS_BEFORE_EDITS, EDIT_STEP))),
+                argv=(*argv, " or ".join((*FIRST_STEPS, EDIT_STEP))),
                 owns=(*suite, *relative([example.path]), *edited, *(f"{EDITS}/{it}.yml" for it in edited)),
             )
 

@@ -10,6 +10,7 @@ KINDS = (
     "conformance",
     "access",
     "edits",
+    "upgrades",
     "molecule",
     "e2e",
 )  # a kind covers more for its time than the kinds after it

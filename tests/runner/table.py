@@ -37,10 +37,11 @@ To try a system that has never been run, see [the guide](../how-to/operating-sys
 The conformance suite sets up each service and repeats the run. Where that applies, it also kills a node under a
 client, replaces a node, restores a backup, and removes the service. With data and work in place, it
 tries the edits that could lose them. For access, it knocks at every port without a credential, looks for data and
-passwords in the packets between the nodes, and removes accounts under their clients.
+passwords in the packets between the nodes, and removes accounts under their clients. The upgrade replaces the
+C library on all nodes, under the services' clients, and the dashboards' queries must return data.
 
-| Service | Roles | System | Example | Last pass | Edits | Access |
-|---|---|---|---|---|---|---|
+| Service | Roles | System | Example | Last pass | Edits | Access | Upgrade |
+|---|---|---|---|---|---|---|---|
 """
 OTHERS = """
 ## Other groups of tests
@@ -87,8 +88,8 @@ def service_rows(record: Mapping[str, Pass]) -> Iterator[str]:
             systems += "".join(f", with {text}" for text in SOFTWARE.findall(example.path.read_text()))
             last_pass = cell(record.get(f"conformance/{example.name}"))
             edits = cell(record.get(f"edits/{example.name}")) * (example.name in edits_by_example(service.name))
-            access = cell(record.get(f"access/{example.name}"))
-            yield f"| `{service.name}` | {roles} | {systems} | {link} | {last_pass} | {edits} | {access} |\n"
+            others = " | ".join(cell(record.get(f"{kind}/{example.name}")) for kind in ("access", "upgrades"))
+            yield f"| `{service.name}` | {roles} | {systems} | {link} | {last_pass} | {edits} | {others} |\n"
 
 
 def other_rows(record: Mapping[str, Pass]) -> Iterator[str]:
