@@ -58,4 +58,5 @@ def hooks(hook: Hook, names: Collection[str]) -> dict[str, Any]:
 
 def hooks_in(workspace: Workspace, hook: Hook) -> dict[str, Any]:
     """Return the code of each service of a cluster that has a hook."""
-    return hooks(hook, {stage.name for stage in workspace.stages})
+    roles = workspace.inventory.groups().keys()
+    return hooks(hook, {service.name for service in SERVICES if roles & service.roles})

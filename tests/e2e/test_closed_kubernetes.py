@@ -12,7 +12,7 @@ from .support.command import cluster
 from .support.data_tier import only_in_drills
 
 pytestmark = only_in_drills
-NAME, SUBNET = "e2e-closed-kube", "10.89.127.0/24"
+NAME, SUBNET = "e2e-closed-kube", "10.89.133.0/24"
 TEMPLATE = re.sub(r"\d+\.\d+\.\d+\.(?=0/24|100)", SUBNET[:-4], render_template("kubernetes", NAME))
 SMALL = """\
 name: e2e-rehearsed-kube
@@ -38,7 +38,7 @@ def test_the_template_comes_up_from_a_bundle(tmp_path):
 def test_a_change_is_rehearsed(tmp_path):
     (tmp_path / "old.yml").write_text(SMALL)
     (tmp_path / "topology.yml").write_text(SMALL.replace("{n2: {}}", "{n2: {labels: {example.com/disk: ssd}}}"))
-    options = ("--before", tmp_path / "old.yml", "--subnet", "10.89.128.0/24", "-o", "json")
+    options = ("--before", tmp_path / "old.yml", "--subnet", "10.89.135.0/24", "-o", "json")
     done = cluster("rehearse", tmp_path, *options, timeout=1800)
     assert (done.code, done.json["change"]) == (0, "reproduced"), done
     assert min(client["requests"] for client in done.json["clients"]) > 0

@@ -28,7 +28,7 @@ def test_removing_a_single_node_does_not_restart_its_previous_services(
         return ConvergeResult()
 
     monkeypatch.setattr(down, "converge", converge)
-    monkeypatch.setattr(down, "disable_hosts", lambda _: None)
+    monkeypatch.setattr(down, "deregister", lambda _: None)
     monkeypatch.setattr(down, "contact_all", lambda *_: [])
     monkeypatch.setattr(down.contact, "remove_authority", lambda _: None)
     workspace = SimpleNamespace(render=lambda: None, host=None)

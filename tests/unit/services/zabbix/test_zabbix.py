@@ -69,7 +69,7 @@ def test_alerts_are_listed_while_one_source_answers(tmp_path: Path, monkeypatch:
     (tmp_path / "topology.yml").write_text(TEXT)
     workspace, row = Workspace.open(tmp_path), alert_row(PROBLEM, "web1", "")
     monkeypatch.setattr(alerts, "prometheus_alerts", lambda _: ({}, [row]))
-    monkeypatch.setattr(alerts, "zabbix_alerts", silent)
+    monkeypatch.setattr("cluster_cli.control.zabbix.api.zabbix_alerts", silent)
     document = alerts.alerts_document(workspace)
     assert (document["alerts"], document["unknown"]) == ([row], ["zabbix"])
     monkeypatch.setattr(alerts, "prometheus_alerts", silent)
