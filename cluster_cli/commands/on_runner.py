@@ -16,20 +16,30 @@ if TYPE_CHECKING:
     from cluster_cli.render.workspace import Workspace
 
 ARGUMENTS_KEY = f"{__name__}.arguments"  # in `context.meta`: the words of the command line
-LOOKING = ("status", "logs", "alerts", "backups")  # they take no lock, and always get a new answer
-REPEATABLE = ("up", "plan", "verify", "upgrade")  # another runner may start them again
-SINGLE = ("down", "exec", "trust", "node", "disk", "drill", "switchover", "failover", "rejoin", "recover")
+LOOKING = ("status", "logs", "alerts", "backups", "certs list", "site writes")  # they take no lock
+REPEATABLE = (
+    "up",
+    "plan",
+    "verify",
+    "upgrade",
+    "backup run",
+    "backup verify",
+    "certs renew",
+)  # another runner may start them again
+SINGLE = (
+    *("down", "exec", "trust", "node", "disk", "drill", "switchover", "failover", "rejoin", "recover", "restore"),
+    *("site switch", "site promote", "site rejoin"),
+)
 OUTPUT_OPTIONS = ("junit",)  # they name a file that the command writes
 
 
 def with_runners(verb: str, command: click.Command) -> click.Command:
     """Return the command, after making it and its subcommands use a cluster's runners."""
-    if verb not in (*LOOKING, *REPEATABLE, *SINGLE):
-        return command
+    is_listed = verb in (*LOOKING, *REPEATABLE, *SINGLE)
     if isinstance(command, click.Group):
-        for subcommand in command.commands.values():
-            with_runners(verb, subcommand)
-    elif command.callback and not isinstance(command.callback, Callback):
+        for name, subcommand in command.commands.items():
+            with_runners(verb if is_listed else f"{verb} {name}", subcommand)
+    elif is_listed and command.callback and not isinstance(command.callback, Callback):
         command.callback = Callback(verb, command.callback)
     return command
 
@@ -90,7 +100,7 @@ def refuse_local_options(context: click.Context, parameters: dict[str, Any]) -> 
         if isinstance(value, Path) and option.name not in ("cluster", *OUTPUT_OPTIONS):
             raise ClusterError(
                 f"{max(option.opts, key=len)} does not work through a runner",
-                why="it reads a file of this machine",
+                why="it names a file of this machine",
                 hint="run the command without this option",
                 code=Exit.USAGE,
             )

@@ -7,9 +7,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Literal
 
-from cluster_cli.topology.local_files import local_files
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.path_types import SOFTWARE
 from cluster_cli.topology.problems import FieldPath
 
 Feature = Literal["backup", "upgrade", "bundle", "rehearsal", "runners", "drills", "dashboards"]
@@ -31,17 +29,6 @@ class Cannot:
 
     def __str__(self) -> str:
         return "; ".join(filter(None, (self.reason, self.hint)))
-
-
-def local_software(*section: str) -> Cannot:
-    """Return the gap of a service whose software may be in files of the control machine."""
-
-    def found_at(topology: Topology) -> list[FieldPath]:
-        return [
-            it.field for it in local_files(topology) if it.kind == SOFTWARE and it.field[: len(section)] == section
-        ]
-
-    return Cannot("a runner's job cannot carry software in a local file", "use a URL", found_at)
 
 
 def without_drill(title: str) -> Cannot:

@@ -6,9 +6,7 @@ from pathlib import Path
 
 from cluster_cli.contract.connection import ssh_settings
 from cluster_cli.topology.files import resolve_path
-from cluster_cli.topology.local_files import local_files
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.path_types import SOFTWARE
 from cluster_cli.topology.playbook_files import is_large, used_files
 from cluster_cli.topology.problems import Problem
 
@@ -36,10 +34,6 @@ def check_job_files(topology: Topology, path: Path) -> Iterator[Problem]:
     """Report local files that a runner's job cannot carry. `path` is the topology file."""
     if not topology.runners:
         return
-    for file in local_files(topology):
-        if file.kind == SOFTWARE and file.field != ("system", "bundle"):  # a bundle has its own rule
-            hint = "use a URL that the runners can reach, or remove `runners`"
-            yield Problem(file.field, f"a runner's job cannot carry the software in {file.name}", hint)
     for name, playbook in topology.playbooks.items():
         for large in filter(is_large, used_files(resolve_path(path, playbook.file), path)):
             message = f"a runner's job cannot carry {os.path.relpath(large, path.parent)}, which exceeds 1 MB"

@@ -208,8 +208,11 @@ Rehearsals:
   lacks: [a running twin of any other service]
 Runners:
   page: runners
-  uses: Containers, with one web server and two runners, for `up`, `plan`, `verify`, `status`, `upgrade` and the question of `down`.
-  lacks: [a change by any other command, secrets in sops, your own playbooks, the limit on swap, the refusal of other secrets]
+  uses: >-
+    Containers, with one web server and two runners, for `up`, `plan`, `verify`, `status`, `upgrade` and the question of `down`. A database
+    behind one runner with a bundle, for `backup`, `restore` and `certs`.
+  lacks: [a change by any other command, a local archive other than a bundle, secrets in sops, your own playbooks,
+          the limit on swap, the refusal of other secrets]
 Bundles:
   page: closed-sites
   uses: >-

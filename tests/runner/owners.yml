@@ -29,6 +29,7 @@ e2e/backup_replication: *backup
 e2e/backup_s3: *backup
 e2e/backup_stores: *backup
 e2e/closed_kubernetes: [cluster_cli/operations/bundles/*, cluster_cli/control/kubernetes/*software.py]
+e2e/closed_runner: [cluster_cli/operations/runners/*, cluster_cli/commands/on_runner.py]
 e2e/bundle: [cluster_cli/operations/bundles/*, cluster_cli/*/bundle*.py, roles/base/tasks/bundle.yml]
 e2e/cache_sites: [caches, redis, cluster_cli/control/sites/*]
 e2e/caches: [caches, redis, memcached]

@@ -18,24 +18,19 @@ from cluster_cli.operations.rehearsal.applied import present_files, unpack
 from cluster_cli.operations.rehearsal.twin import Twin
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.load import parse
-from cluster_cli.render.runners import check_job_files
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services import SERVICES
 from tests.paths import ROOT
 
 GOLDEN = ROOT / "tests/golden/inventories"
 TOPOLOGIES = {path: parse(path.read_text()) for path in sorted(GOLDEN.glob("*.yml"))}
-URL, DIGEST = "https://example.com", "ab" * 64
+URL = "https://example.com"
 ARRAY = {"portals": ["192.0.2.1", "192.0.2.2"], "iqn": "iqn.2020-01.com.example:a", "user": "a", "password": "b"}
 LUN = {"wwid": "3" + "6" * 32, "mount": {"node": "n1", "directory": "/srv/files"}}
 # For each gap that only some topologies have: an example, a section of it, and the fields that cause the gap.
 CASES = {
     ("kubernetes", "bundle"): ("kubernetes", {"sources": {"programs": URL, "helm": URL}}),
     ("kubernetes", "rehearsal"): ("kubernetes", {"version": "1.39.0", "sources": {"programs": URL, "helm": URL}}),
-    ("kubernetes", "runners"): ("kubernetes", {"sources": {"programs": "/usr", "helm": URL}}),
-    ("hadoop", "runners"): ("hadoop", {"source": "/etc/hosts", "checksum": DIGEST}),
-    ("spark", "runners"): ("spark", {"source": "spark.tgz", "checksum": DIGEST}),
-    ("opensearch", "runners"): ("logs.search", {"source": "/etc/hosts", "checksum": DIGEST}),
     ("san", "rehearsal"): ("san", {"target": None, "array": ARRAY, "luns": {"files": LUN}}),
 }
 
@@ -65,7 +60,6 @@ def with_gap(service, feature, folder):
     for key in path.split("."):
         section = section[key]
     section.update(fields)
-    (folder / "spark.tgz").touch()
     (folder / "topology.yml").write_text(yaml.safe_dump(sections))
     return Workspace.open(folder)
 
@@ -81,10 +75,9 @@ def twin_of(workspace, folder):
 @pytest.mark.parametrize("service", WITH_MEMBERS, ids=lambda it: it.name)
 def test_no_cell_is_empty(service):
     assert [feature for feature in get_args(Feature) if not cell(service, feature)] == [], "declare it in `cannot`"
+    assert "runners" not in service.cannot, "add a test of the refusal"
     assert service.shown_in in {"", *(dashboard.name for dashboard in declared_dashboards(SERVICES))}
-    assert not {"bundle", "rehearsal", "runners"} & {
-        key for key, gap in service.cannot.items() if not gap.found_at
-    }
+    assert not {"bundle", "rehearsal"} & {key for key, gap in service.cannot.items() if not gap.found_at}
 
 
 @pytest.mark.parametrize("service", WITH_MEMBERS, ids=lambda it: it.name)
@@ -122,13 +115,6 @@ def test_a_bundle_is_refused_with_the_reason(service, tmp_path):
 def test_a_twin_is_refused_with_the_reason(service, tmp_path):
     with pytest.raises(ClusterError, match=service.cannot["rehearsal"].reason):
         twin_of(with_gap(service, "rehearsal", tmp_path), tmp_path / "twin")
-
-
-@pytest.mark.parametrize("service", gaps("runners"))
-def test_runners_are_refused_at_the_declared_fields(service, tmp_path):
-    topology = with_gap(service, "runners", tmp_path).topology.model_copy(update={"runners": {"r1": None}})
-    refused = [problem.path for problem in check_job_files(topology, tmp_path)]
-    assert refused == list(service.cannot["runners"].found_at(topology)) != []
 
 
 @pytest.mark.parametrize("name", ["ceph", "mounts"])

@@ -9,12 +9,14 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.contract.service import Cluster, Role
 from cluster_cli.contract.software import Archive
-from cluster_cli.platforms import Platform
+from cluster_cli.operations.runners import program as runner
+from cluster_cli.platforms import PLATFORMS, Platform
 from cluster_cli.providers.loading import lab_image_kinds
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services import SERVICES
 from cluster_cli.services.base.bundle_rules import check_bundle_can_hold
 
+RUNNER_WHEELS = "runner-python"  # a directory of the bundle
 MAX_NAMED = 8  # missing things in one message
 PACKAGE_VARIABLES = ("base_packages", "backup_test_packages", "fencing_packages")
 
@@ -35,11 +37,18 @@ class NodeNeeds:
 
 @dataclass(frozen=True)
 class Needs:
-    """The software of a topology. `images` are the kinds of lab images."""
+    """The software of a topology.
+
+    Attributes:
+        nodes: The packages of each node, and of the runners.
+        images: The kinds of lab images.
+        runner_requirements: pip's list of the runners' Python packages; empty without runners.
+    """
 
     nodes: Mapping[str, NodeNeeds]
     archives: frozenset[Archive]
     images: frozenset[str]
+    runner_requirements: str = ""
 
 
 def needs_of(workspace: Workspace) -> Needs:
@@ -54,10 +63,12 @@ def needs_of(workspace: Workspace) -> Needs:
     cluster = replace(cluster, access=replace(cluster.access, topology=str(workspace.paths.topology.absolute())))
     roles = {host.name: roles_of(cluster, host.name) for host in hosts}
     archives = (archive for own in roles.values() for role in own for archive in role.archives)
+    runners = {"the runners": NodeNeeds(PLATFORMS[runner.RELEASE], (), frozenset(runner.PACKAGES))}
     return Needs(
-        {host.name: node_needs(host, roles[host.name]) for host in hosts},
+        {host.name: node_needs(host, roles[host.name]) for host in hosts} | (runners if topology.runners else {}),
         frozenset(it for it in archives if not it.source.startswith("/")),  # local files belong to the topology
         frozenset(lab_image_kinds(topology) if topology.traits.builds_images else ()),
+        runner.requirements(topology) if topology.runners else "",
     )
 
 
@@ -92,6 +103,8 @@ def missing_from(bundle: Bundle, needs: Needs) -> Iterator[str]:
             others = "".join(f" and the repository {row['name']}" for row in node.repositories)
             yield f"the packages of {node.platform.title}{others}"
     yield from sorted(f"the archive {row.key}" for row in needs.archives if row.key not in contents["archives"])
+    if needs.runner_requirements and not any(name.startswith(f"{RUNNER_WHEELS}/") for name in bundle.checksums):
+        yield "the Python packages of runners"
     yield from (f"the lab image {kind}" for kind in sorted(needs.images - contents["images"].keys()))
 
 

@@ -16,6 +16,7 @@ from cluster_cli import __version__
 from cluster_cli.base.bundle_file import Program
 from cluster_cli.base.paths import PACKAGE, bundled_path
 from cluster_cli.operations.bundles.tools import run_tool
+from cluster_cli.operations.runners import program as runner
 
 DISTRIBUTION = "cluster_toolkit"
 DATA = ("ansible.cfg", "playbooks", "roles", "tests/testinfra")  # as pyproject.toml lists them for the wheel
@@ -47,24 +48,39 @@ def collect_program(root: Path) -> Program:
     (folder := root / "python").mkdir()
     extras = ",".join(extra for extra, module in EXTRAS.items() if find_spec(module))
     with tempfile.TemporaryDirectory() as work:
-        wheel, constraints = write_wheel(Path(work)), Path(work, "constraints.txt")
-        installed = {row.name: row.version for row in reversed(list(metadata.distributions()))}
-        constraints.write_text("".join(f"{name}=={version}\n" for name, version in installed.items()))
-        pip = ["-m", "pip"] if find_spec("pip") else ["-m", "pip", "--python", sys.executable]
-        run_tool(
-            [
-                *(sys.executable if find_spec("pip") else "python3", *pip, "download", "--quiet", "--no-input"),
-                *("--disable-pip-version-check", "--only-binary=:all:", f"--constraint={constraints}"),
-                *(f"--dest={folder}", f"{wheel}[{extras}]" if extras else wheel, "pip"),
-            ],
-            "the Python packages cannot be downloaded",
-            "install pip, and let it reach its index",
-        )
+        wheel = write_wheel(Path(work))
+        download(folder, f"{wheel}[{extras}]" if extras else str(wheel), "pip")
     pip_wheel = next(folder.glob("pip-*.whl")).name
     (root / "install").write_text(INSTALLER.format(python=PYTHON, machine=sysconfig.get_platform(), pip=pip_wheel))
     (root / "install").chmod(0o755)
     names = (path.name.split("-") for path in sorted(folder.iterdir()))
     return Program(version=__version__, python=PYTHON, packages={name: version for name, version, *_ in names})
+
+
+def collect_runner_wheels(folder: Path, requirements: str, architecture: str) -> None:
+    """Download the packages for the Python of runners."""
+    machine = {"amd64": "x86_64", "arm64": "aarch64"}.get(architecture, architecture)
+    systems = ("manylinux2014", *(f"manylinux_2_{minor}" for minor in range(17, 42)))  # up to Debian 13's glibc
+    options = (f"--python-version={runner.PYTHON_VERSION}", *(f"--platform={it}_{machine}" for it in systems))
+    download(folder, *options, *requirements.splitlines())
+
+
+def download(folder: Path, *arguments: str) -> None:
+    """Download wheels, in the versions that run here. Raises ClusterError."""
+    with tempfile.NamedTemporaryFile("w") as constraints:
+        constraints.write(runner.constraints())
+        constraints.flush()
+        pip = (
+            [sys.executable, "-m", "pip"]
+            if find_spec("pip")
+            else ["python3", "-m", "pip", "--python", sys.executable]
+        )
+        options = ("--quiet", "--no-input", "--disable-pip-version-check", "--only-binary=:all:")
+        run_tool(
+            [*pip, "download", *options, f"--constraint={constraints.name}", f"--dest={folder}", *arguments],
+            "the Python packages cannot be downloaded",
+            "install pip, and let it reach its index",
+        )
 
 
 def write_wheel(folder: Path) -> Path:

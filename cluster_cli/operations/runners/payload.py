@@ -16,6 +16,8 @@ from cluster_cli.base.keys import password
 from cluster_cli.base.paths import ClusterPaths, private_directory
 from cluster_cli.base.trees import files_below
 from cluster_cli.operations.backups.bundle import referenced_files
+from cluster_cli.operations.runners.sandbox import HOME
+from cluster_cli.operations.runners.software import software_files
 from cluster_cli.render.designs import COPY_VARIABLE, merged_file
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.history import rundir
@@ -64,6 +66,7 @@ class Job:
     Attributes:
         key: Identifies the job in messages.
         files: The mode and the content (base64) of each file, by absolute path.
+        software: The checksum of each file that the runner has already, by absolute path.
         watched: The files outside the state directory whose changes go back to the control machine.
         secrets: All secrets as plain text.
         vault_keys: The current vault key, then the earlier ones.
@@ -78,6 +81,7 @@ class Job:
     directory: str
     environment: dict[str, str]
     files: dict[str, tuple[int, str]] = field(repr=False)
+    software: dict[str, str]
     watched: list[str]
     secrets: str = field(repr=False)
     vault_keys: list[str] = field(repr=False)
@@ -134,6 +138,7 @@ def collect(workspace: Workspace, command: Command, *, follows_lost_job: bool = 
         directory=str(Path.cwd()),
         environment=environment | {"XDG_STATE_HOME": str(paths.state.parents[1])},
         files={str(file): (file.stat().st_mode & 0o777, read_encoded(file)) for file in files},
+        software=software_files(workspace),
         watched=[*map(str, own), *command.outputs],
         secrets=Secrets.open(paths.secrets, paths.name).export_plaintext().decode(),
         vault_keys=keys or [password()],  # secrets in sops need no vault key on the control machine
@@ -166,12 +171,17 @@ def unpack(job: Job) -> ClusterPaths:
     )
     if not job.manages_key:
         os.environ[KEY_FILE_ENV] = str(PRIVATE / "vault-key")
-    for folder in (Path(job.directory), *(Path(name).parent for name in (*job.files, *job.watched))):
+    for folder in (
+        Path(job.directory),
+        *(Path(name).parent for name in (*job.files, *job.software, *job.watched)),
+    ):
         folder.mkdir(parents=True, exist_ok=True)
     os.chdir(job.directory)
     for name, (mode, content) in job.files.items():
         Path(name).write_bytes(base64.b64decode(content))
         Path(name).chmod(mode)
+    for name in job.software.keys() - job.files:
+        Path(name).symlink_to(f"{HOME}/software/{job.software[name]}")
     key = VaultKey.for_cluster(job.cluster)
     private_directory(key.path.parent)
     replace(key.path, f"{job.vault_keys[0]}\n".encode())

@@ -11,6 +11,8 @@ from cluster_cli.base.paths import PACKAGE, bundled_path
 from cluster_cli.topology.model import Topology
 
 DISTRIBUTION = "cluster-toolkit"
+RELEASE, PYTHON_VERSION = "trixie", "3.13"
+PACKAGES = ("receptor", "bubblewrap", "python3-venv", "openssh-client", "openssl", "ca-certificates", "procps")
 BUNDLED = ("ansible.cfg", "playbooks", "roles", "tests/testinfra")  # see pyproject.toml
 
 

@@ -7,13 +7,17 @@ import subprocess
 import tarfile
 from collections.abc import Mapping
 from pathlib import Path
+from typing import IO, Any
 
+from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.connection import Access, path_option, ssh_options
+from cluster_cli.operations.bundles.install import open_supply
 from cluster_cli.operations.runners import program
 from cluster_cli.operations.runners.credentials import Credentials
 from cluster_cli.operations.runners.receptor import WORK_TYPE
 from cluster_cli.operations.runners.sandbox import MEMORY, PYTHON
+from cluster_cli.operations.runners.software import software_files
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.identity import other_secrets_error
 from cluster_cli.security.secrets.identity import FOREIGN
@@ -64,7 +68,8 @@ def refuse_other_key(workspace: Workspace, name: str, key: bytes) -> None:
 def set_up(workspace: Workspace, name: str, node_id: str, credentials: Credentials) -> None:
     """Install Receptor and this program on a runner, and start Receptor. Raises ClusterError if that fails."""
     topology = workspace.topology
-    public_key = run_script(workspace, name, "prepare.sh")
+    bundle = deliver_software(workspace, name)
+    public_key = run_script(workspace, name, "prepare.sh", " ".join(program.PACKAGES), bundle)
     files = {
         "etc/receptor.yml": json.dumps(receptor_configuration(node_id, topology.runners[name].port)).encode(),
         "etc/authority.crt": credentials.authority_certificate(),
@@ -75,7 +80,19 @@ def set_up(workspace: Workspace, name: str, node_id: str, credentials: Credentia
         "constraints.txt": program.constraints().encode(),
         **{f"program/{path}": content for path, content in program.program_files().items()},
     }
-    run_script(workspace, name, "install.sh", archive(files))
+    run_script(workspace, name, "install.sh", bundle, stdin=archive(files))
+
+
+def deliver_software(workspace: Workspace, name: str) -> str:
+    """Send a runner the local software that it lacks. Return the checksum of the bundle; empty without one."""
+    bundle = open_supply(workspace).bundle.path if workspace.topology.system.bundle else None
+    files = software_files(workspace)
+    present = run_script(workspace, name, "software.sh", *files.values()).decode().split()
+    for checksum, path in {checksum: path for path, checksum in files.items() if checksum not in present}.items():
+        tell(f"sending {path} to the runner {name}")
+        with Path(path).open("rb") as file:
+            run_script(workspace, name, "receive.sh", checksum, stdin=file)
+    return files[str(bundle)] if bundle else ""
 
 
 def archive(files: Mapping[str, bytes]) -> bytes:
@@ -89,17 +106,20 @@ def archive(files: Mapping[str, bytes]) -> bytes:
     return buffer.getvalue()
 
 
-def run_script(workspace: Workspace, name: str, script: str, stdin: bytes = b"") -> bytes:
+def run_script(
+    workspace: Workspace, name: str, script: str, *arguments: str, stdin: bytes | IO[bytes] = b""
+) -> bytes:
     """Run a script as root on a runner, and return its output. Raises ClusterError if it fails."""
     root = 'if [ "$(id -u)" = 0 ]; then exec "$@"; else exec sudo -n "$@"; fi'
     words = ["sh", "-c", root, "sh", "sh", "-c", (FILES / script).read_text(), "sh", workspace.topology.name]
-    argv = [*ssh_command(workspace, name), shlex.join(words)]
+    argv = [*ssh_command(workspace, name), shlex.join([*words, *arguments])]
+    source: dict[str, Any] = {"input" if isinstance(stdin, bytes) else "stdin": stdin}
     try:
-        result = subprocess.run(argv, input=stdin, capture_output=True, timeout=TIMEOUT_SECONDS, check=False)
+        result = subprocess.run(argv, **source, capture_output=True, timeout=TIMEOUT_SECONDS, check=False)
     except subprocess.TimeoutExpired:
         result = subprocess.CompletedProcess(argv, 1, b"", f"no answer within {TIMEOUT_SECONDS} s".encode())
     if result.returncode == 0:
-        return result.stdout
+        return bytes(result.stdout)
     hint = "correct this, then run: cluster runners setup"
     if b"Host key verification failed" in result.stderr:
         hint = f"if the machine was installed anew, delete {known_hosts(workspace, name)}"

@@ -15,6 +15,7 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.operations.runners import program, setup
 from cluster_cli.operations.runners.credentials import Credentials
 from cluster_cli.operations.runners.receptor import Connection, RefusedError
+from cluster_cli.operations.runners.software import software_files
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.security.secrets.runner_secrets import SIGNING_KEY
 from cluster_cli.security.secrets.store import Secrets
@@ -65,6 +66,7 @@ class Site:
         """A digest of what is installed on a runner."""
         digest = hashlib.sha256(self.credentials.verification_key)
         digest.update(" ".join(program.extra_packages(self.workspace.topology)).encode())
+        digest.update(" ".join(software_files(self.workspace).values()).encode())
         for name, content in program.program_files().items():
             digest.update(f"{name} {len(content)} ".encode() + content)
         return digest.hexdigest()[:16]

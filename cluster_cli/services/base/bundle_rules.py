@@ -23,10 +23,5 @@ def check_bundle_can_hold(cluster: Cluster) -> Iterator[Problem]:
         elif platform.os_id != "debian":
             hint = "use Debian, or give the site a mirror of the packages in place of a bundle"
             yield Problem(path, f"a bundle cannot hold the packages of {platform.title}", hint)
-    if topology.runners:
-        hint = "remove `runners`, and run `cluster` on a machine at the site"
-        yield Problem(
-            ("runners",), "a bundle cannot hold the software of runners, and their jobs cannot read it", hint
-        )
     for gap in cluster.gaps("bundle").values():
         yield from (Problem(path, gap.reason, gap.hint) for path in (gap.found_at or no_items)(topology))

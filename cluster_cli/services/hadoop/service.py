@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.declarations import RestartableUnit, SystemAccount
-from cluster_cli.contract.features import Cannot, local_software
+from cluster_cli.contract.features import Cannot
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.software import Archive, LabProgram
@@ -131,6 +131,5 @@ HADOOP = Service(
     dashboards="cluster_cli.services.hadoop.dashboards",
     cannot={
         "upgrade": Cannot("Hadoop is no package, so `cluster upgrade` keeps its version", "only 3.5 is supported"),
-        "runners": local_software("hadoop"),
     },
 )

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 from cluster_cli.contract.declarations import SecretDeclaration
-from cluster_cli.contract.features import Cannot, local_software
+from cluster_cli.contract.features import Cannot
 from cluster_cli.contract.kernels import CONTAINERS, NFTABLES, KernelNeed
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
@@ -205,7 +205,6 @@ KUBERNETES = Service(
     lab_programs=(LabProgram("micromamba", "Kubernetes"),),
     dashboards="cluster_cli.services.kubernetes.dashboards",
     cannot={
-        "runners": local_software("kubernetes"),
         "rehearsal": Cannot(
             f"without your own `archives`, a twin has only Kubernetes {' or '.join(PINS)}", "", other_version
         ),

@@ -16,7 +16,7 @@ from cluster_cli.contract.declarations import (
 )
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.drills import DrillClient, DrillTarget
-from cluster_cli.contract.features import Cannot, local_software
+from cluster_cli.contract.features import Cannot
 from cluster_cli.contract.kernels import KernelNeed
 from cluster_cli.contract.log_search import RECEIVER_SECRET, SEARCH_PORT, log_search, search_nodes
 from cluster_cli.contract.members import Members, is_node_healthy, majority
@@ -218,6 +218,5 @@ OPENSEARCH = Service(
             "OpenSearch is no package, so `cluster upgrade` keeps its version",
             "change `logs.search.version`, and run `cluster up`",
         ),
-        "runners": local_software("logs", "search"),
     },
 )

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from cluster_cli.base.keys import hexadecimal_key
 from cluster_cli.contract.declarations import Certificate, RestartableUnit, SecretDeclaration, SystemAccount
-from cluster_cli.contract.features import Cannot, local_software
+from cluster_cli.contract.features import Cannot
 from cluster_cli.contract.picture import Group, Layer, Line, Link, Reading, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.contract.software import Archive
@@ -127,6 +127,5 @@ SPARK = Service(
             "Spark is no package, so `cluster upgrade` keeps its version",
             "change `spark.version`, and run `cluster up`",
         ),
-        "runners": local_software("spark"),
     },
 )

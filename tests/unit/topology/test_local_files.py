@@ -87,20 +87,11 @@ def test_a_link_to_a_directory_is_named(tmp_path):
     assert list(files_not_stored(load(path), path)) == [(f"{tmp_path}/site/images", "it is a link to a directory")]
 
 
-@pytest.mark.parametrize(
-    ("section", "problem"),
-    [
-        ("playbooks: {app: {file: app.yml}}", "playbooks.app.file: a runner's job cannot carry files/large"),
-        (
-            "spark: {masters: [n1], workers: [n1], clients: [n1], source: spark.tgz}",
-            "spark.source: a runner's job cannot carry",
-        ),
-    ],
-)
-def test_runners_are_refused_with_a_file_that_no_job_carries(tmp_path, section, problem):
+def test_runners_are_refused_with_a_file_that_no_job_carries(tmp_path):
+    section, problem = "playbooks: {app: {file: app.yml}}", "app.file: a runner's job cannot carry files/large"
     (tmp_path / "files").mkdir()
     (tmp_path / "files/large").write_bytes(bytes(2 << 20))
-    for name in ("key", "spark.tgz", "app.yml"):
+    for name in ("key", "app.yml"):
         (tmp_path / name).write_text("- hosts: all\n")
     (path := tmp_path / "topology.yml").write_text(WITH_RUNNER)
     load(path)

@@ -1,4 +1,5 @@
-# Install the packages of a runner, and print its public key. $1 is the name of the cluster.
+# Install the packages of a runner, and print its public key.
+# The arguments are the name of the cluster, the packages, and the checksum of a bundle, which may be empty.
 set -eu
 umask 022
 fail() { echo "$2" >&2; exit "$1"; }
@@ -16,10 +17,20 @@ mkdir -p /etc/receptor /etc/cluster-runner
 echo "$1" > /etc/cluster-runner/cluster
 printf -- '# Unused: see cluster-runner.service\n- local-only:\n' > /etc/receptor/receptor.conf
 
-packages="receptor bubblewrap python3-venv openssh-client openssl ca-certificates procps"
+packages=$2
 if [ "$(dpkg-query -Wf '${db:Status-Status}\n' $packages 2>&1 | sort -u)" != installed ]; then
   export DEBIAN_FRONTEND=noninteractive
   apt="apt-get -qqy --no-install-recommends -o DPkg::Lock::Timeout=120 -o Dpkg::Options::=--force-confold"
+  if [ -n "$3" ]; then
+    work=$(mktemp -d /var/tmp/cluster-runner.XXXXXX)
+    trap 'rm -rf "$work"' EXIT
+    chmod 755 "$work"
+    mkdir -p "$work/lists/partial"
+    tar -xf "/opt/cluster-runner/software/$3" -C "$work" --strip-components=2 cluster-bundle/packages/trixie
+    echo "deb [trusted=yes] file:$work/trixie ./" >"$work/sources.list"
+    apt="$apt -o Dir::Etc::SourceList=$work/sources.list -o Dir::Etc::SourceParts=- -o Dir::State::Lists=$work/lists"
+    $apt update >&2
+  fi
   $apt install $packages >&2 </dev/null || { $apt update >&2 && $apt install $packages >&2 </dev/null; }
 fi
 getent passwd cluster-runner >/dev/null ||
