@@ -11,6 +11,7 @@ from cluster_cli.operations.bundles.archives import collect_archive
 from cluster_cli.operations.bundles.needs import RUNNER_WHEELS, Needs, needs_of, require_fit
 from cluster_cli.operations.bundles.program import collect_program, collect_runner_wheels
 from cluster_cli.operations.bundles.system_packages import collect_packages, own_architecture
+from cluster_cli.operations.runners.program import requirements
 from cluster_cli.providers.loading import save_lab_images
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.files import resolve_path
@@ -69,8 +70,8 @@ def collect(workspace: Workspace, needs: Needs, architecture: str, root: Path) -
         repositories[key] = collect_packages(nodes, architecture, root / "packages" / key)
     tell("downloading the Python packages")
     program, archives = collect_program(root), {}
-    if needs.runner_requirements:
-        collect_runner_wheels(root / RUNNER_WHEELS, needs.runner_requirements, architecture)
+    if needs.has_runners:
+        collect_runner_wheels(root / RUNNER_WHEELS, requirements(workspace.topology), architecture)
     for archive in needs.archives:
         tell(f"fetching the archive of {archive.role}")
         archives[archive.key] = collect_archive(archive, architecture, root)

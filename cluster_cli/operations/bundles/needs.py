@@ -42,13 +42,12 @@ class Needs:
     Attributes:
         nodes: The packages of each node, and of the runners.
         images: The kinds of lab images.
-        runner_requirements: pip's list of the runners' Python packages; empty without runners.
     """
 
     nodes: Mapping[str, NodeNeeds]
     archives: frozenset[Archive]
     images: frozenset[str]
-    runner_requirements: str = ""
+    has_runners: bool = False
 
 
 def needs_of(workspace: Workspace) -> Needs:
@@ -68,7 +67,7 @@ def needs_of(workspace: Workspace) -> Needs:
         {host.name: node_needs(host, roles[host.name]) for host in hosts} | (runners if topology.runners else {}),
         frozenset(it for it in archives if not it.source.startswith("/")),  # local files belong to the topology
         frozenset(lab_image_kinds(topology) if topology.traits.builds_images else ()),
-        runner.requirements(topology) if topology.runners else "",
+        bool(topology.runners),
     )
 
 
@@ -103,7 +102,7 @@ def missing_from(bundle: Bundle, needs: Needs) -> Iterator[str]:
             others = "".join(f" and the repository {row['name']}" for row in node.repositories)
             yield f"the packages of {node.platform.title}{others}"
     yield from sorted(f"the archive {row.key}" for row in needs.archives if row.key not in contents["archives"])
-    if needs.runner_requirements and not any(name.startswith(f"{RUNNER_WHEELS}/") for name in bundle.checksums):
+    if needs.has_runners and not any(name.startswith(f"{RUNNER_WHEELS}/") for name in bundle.checksums):
         yield "the Python packages of runners"
     yield from (f"the lab image {kind}" for kind in sorted(needs.images - contents["images"].keys()))
 
