@@ -13,7 +13,8 @@ REMOVE_SQL = f"DROP USER IF EXISTS {ACCOUNT}; DROP DATABASE IF EXISTS {SCHEMA};"
 # A timer on the database nodes removes the drill's schema and user if the control machine fails.
 TIMER, CLEANUP_DELAY_SECONDS = "cluster-drill-rows", 900  # the delay must be longer than a drill
 CREATE_SQL = (
-    f"{REMOVE_SQL} CREATE DATABASE {SCHEMA}; CREATE USER '{ACCOUNT}'@'%' IDENTIFIED BY '{{password}}'; "
+    f"{REMOVE_SQL} CREATE DATABASE {SCHEMA}; "
+    f"CREATE USER '{ACCOUNT}'@'%' IDENTIFIED BY '{{password}}' REQUIRE SSL; "
     f"GRANT ALL ON {SCHEMA}.* TO '{ACCOUNT}'@'%'; CREATE TABLE {SCHEMA}.{TABLE} (id BIGINT PRIMARY KEY, "
     "writer INT NOT NULL, sequence INT NOT NULL, payload VARCHAR(200) NOT NULL) ENGINE = InnoDB; "
     f"CREATE TABLE {SCHEMA}.{PROBE_TABLE} (id INT PRIMARY KEY, moment DATETIME(6)) ENGINE = InnoDB;"
