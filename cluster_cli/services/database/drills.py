@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from cluster_cli.contract.drills import MIN_VOTERS, DrillClient, DrillTarget, too_few_voters
 from cluster_cli.contract.members import groups_by_service
 from cluster_cli.services.database.members import members
-from cluster_cli.services.database.status import client_addresses
 from cluster_cli.services.database.variables import certificate_name
 from cluster_cli.topology.databases import DATABASE_PORT, Database
 from cluster_cli.topology.model import Topology
+from cluster_cli.topology.names import client_names
 from cluster_cli.topology.platforms import names_of
 from cluster_cli.topology.site_pairs import first_site
 
@@ -48,11 +48,12 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
 def client(topology: Topology, name: str) -> DrillClient:
     """Return the test client of a database. Two sites have the same rows, so their clients have the same name."""
     database = topology.databases[name]
-    address, _, port = client_addresses(topology, database).get("write", "").rpartition(":")
+    balancer = topology.load_balancers.get(database.through or "")
+    addresses = client_names(topology, balancer)[1][: 1 if balancer.virtual_ips else None] if balancer else []
     return DrillClient(
         f"database {first_site(topology, name)}",
         "database.drill",
-        {"database": name, "addresses": [address] if address else [], "port": int(port or DATABASE_PORT)},
+        {"database": name, "addresses": addresses, "port": database.ports.write if balancer else DATABASE_PORT},
         driver_nodes=tuple(node for other in topology.databases.values() for node in other.nodes),
         writes=True,
         lasting=True,
