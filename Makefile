@@ -1,5 +1,5 @@
 # `make up` creates and verifies the lab, and `make test` tests the checkout. Each installs what it needs.
-.PHONY: setup forecasts proofs up down lint unit molecule e2e conformance test test-all defects audit bench drill drill-roles docs
+.PHONY: setup forecasts proofs up down lint unit molecule e2e conformance test test-release test-long test-all defects audit bench drill drill-roles docs
 .DEFAULT_GOAL := help
 
 CLUSTER ?= inventories/lab
@@ -11,7 +11,9 @@ help:
 	@echo "make up           create and verify the lab cluster"
 	@echo "make down         remove the lab cluster"
 	@echo "make test         run lint, unit tests, the core labs, and the groups of tests whose files changed"
-	@echo "make test-all     run every group, for hours; it continues after an interruption. GROUP=NAME runs one"
+	@echo "make test-release run every example and each fault once, for a night; it continues after an interruption"
+	@echo "make test-long    run the other groups: random drills, repetitions and variants"
+	@echo "make test-all     run both. GROUP=NAME runs one group"
 	@echo "make conformance  run the conformance suite on another system: IMAGE=ubuntu:24.04 RELEASE=noble"
 	@echo "make audit        run security auditors, and search for leaked secrets"
 	@echo "make bench        measure set-up and outages on an idle machine, and write the page of figures"
@@ -48,8 +50,8 @@ conformance: setup # without the runner, so that no pass is recorded
 test: setup
 	@scripts/test $(BUDGET:%=--budget %)
 
-test-all: setup
-	@set -f; scripts/test $(or $(GROUP),--all)
+test-release test-long test-all: setup
+	@set -f; scripts/test $(or $(GROUP),--run $(@:test-%=%))
 
 defects: proofs
 	@$(BIN)/python -m tests.defects $(GROUP)

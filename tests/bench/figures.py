@@ -2,7 +2,7 @@
 
 Usage: python -m tests.bench.figures GROUP ...
 
-Name drills. Other groups take shortcuts, which change the figures.
+Name drills. Other groups take shortcuts, which change the figures. The exit code is 1 if an aim is missed.
 """
 
 import json
@@ -18,6 +18,8 @@ from statistics import median
 from tests.figures import FILE_VARIABLE
 from tests.paths import ROOT
 
+MISSED = ", MISSED"
+
 
 def table(lines: Iterable[str]) -> Iterator[str]:
     """Yield a line for each figure. A figure that was measured several times shows its median and its maximum."""
@@ -26,7 +28,7 @@ def table(lines: Iterable[str]) -> Iterator[str]:
         values[figure["name"], figure["unit"], figure["aim"]].append(figure["value"])
     for (name, unit, aim), found in values.items():
         spread = f" (median of {len(found)}, at most {max(found):g})" if len(found) > 1 else ""
-        verdict = "" if aim is None else f"; aim {aim:g}{', MISSED' if max(found) > aim else ''}"
+        verdict = "" if aim is None else f"; aim {aim:g}{MISSED * (max(found) > aim)}"
         yield f"{name}: {median(found):g} {unit}{spread}{verdict}"
 
 
@@ -35,8 +37,9 @@ def main(groups: list[str]) -> int:
     with tempfile.NamedTemporaryFile("r", encoding="utf-8") as file:
         env = os.environ | {FILE_VARIABLE: file.name, "JOBS": "1"}
         code = subprocess.run(["scripts/test", *groups], cwd=ROOT, env=env, check=False).returncode
-        print("\n=== figures", *table(file), sep="\n")
-    return code
+        figures = list(table(file))
+    print("\n=== figures", *figures, sep="\n")
+    return code or int(any(line.endswith(MISSED) for line in figures))
 
 
 if __name__ == "__main__":

@@ -12,6 +12,7 @@ import time
 from pathlib import Path
 
 from tests.bench import page
+from tests.bench.figures import MISSED, table
 from tests.bench.measurements import ENVIRONMENT, MEASUREMENTS
 from tests.bench.usage import is_idle
 from tests.figures import FILE_VARIABLE
@@ -57,10 +58,13 @@ def main() -> None:
             failed.append(name)
     if failed:
         sys.exit(f"the page is unchanged, because these failed: {', '.join(failed)}. `make bench` repeats them")
-    page.write({name: result.read_text().splitlines() for name, result in results.items()})
+    lines = {name: result.read_text().splitlines() for name, result in results.items()}
+    page.write(lines)
     for result in results.values():
         result.replace(result.with_suffix(".last"))
     print(f"wrote {page.PAGE.relative_to(ROOT)}, and its rows in the README")
+    if missed := [line for own in lines.values() for line in table(own) if line.endswith(MISSED)]:
+        sys.exit("\n".join(missed))
 
 
 if __name__ == "__main__":

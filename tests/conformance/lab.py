@@ -21,14 +21,14 @@ from tests.figures import report
 
 from .data import DATA, Data
 from .examples import FOLDER, Example
+from .outages import ANY_OUTAGE
 from .subject import Subject, node_losses
 from .system import System
 
 TIMEOUT = 1800  # seconds for a command
 SETTLE_SECONDS = 300
 FAULT_SECONDS = 20  # a drill fails unless another node takes over in this time, after the wait that is configured
-# A drill must lose no write. The length of its outage is reported, and is not limited.
-OBJECTIVES = "slo: {outage: 5m, failed_requests: 100, lost_writes: 0}\n"
+OBJECTIVES = f"slo: {{outage: {ANY_OUTAGE}s, failed_requests: 100, lost_writes: 0}}\n"
 MACHINE_SECTIONS = ("name", "provider", "lab", "network", "networks", "ssh", "nodes", "hardening")
 
 Result = TypeVar("Result")

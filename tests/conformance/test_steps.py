@@ -17,6 +17,7 @@ from tests.e2e.support.status_page import Browser
 from .editing import try_edit
 from .edits import edits_by_example
 from .lab import Lab
+from .outages import too_slow
 from .subject import Subject
 from .upgrading import MAX_OUTAGE, upgrade_all
 
@@ -128,6 +129,9 @@ def test_it_survives_the_loss_of_a_node(lab: Lab, subject: Subject) -> None:
     for row in rows:
         assert (row["verdict"], row["reasons"], row["unmeasured"]) == ("passed", [], {}), row
         assert not any(client["lost"] for client in row["clients"])
+    for drill, row in zip(subject.own_drills, rows, strict=False):
+        if drill.survivable:
+            assert list(too_slow(drill.target, row)) == []
     assert_data_is_kept(lab, subject)
 
 

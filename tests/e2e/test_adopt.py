@@ -12,7 +12,7 @@ from pathlib import Path
 import pymysql
 import pytest
 
-from tests.figures import report
+from tests.figures import report_outage
 
 from .support import machines
 from .support.client import POLL_SECONDS, Load
@@ -106,7 +106,7 @@ def take_over(hosts: Machines, set_up: SetUp, folder: Path, *options: str) -> No
         if set_up.database:
             assert_replicated(hosts, len(clients.moments))
     print(f"{len(clients.moments)} answers, {len(clients.bad)} failures; the run took {first_run.seconds:.0f} s")
-    report("takeover of machines in use: gap", clients.gap(start_time), "s", aim=RELOAD_SECONDS)
+    report_outage("takeover of machines in use: gap", clients.gap(start_time), aim=RELOAD_SECONDS)
     assert start_times(hosts, set_up) == before
     second_run = cluster("up", cluster_dir, "--no-verify", "-o", "json", *options)
     assert json.loads(second_run.out)["changed"] == 0, second_run

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 import pytest
 
 from cluster_node.redis.connection import AnswerError
-from tests.figures import report
+from tests.figures import report_outage
 
 from .conftest import running_lab
 from .support.cache_writers import Writers
@@ -69,7 +69,7 @@ def test_switching_sites_and_back_loses_no_write(cache):
         with Writers(ADDRESSES["east"], PORT, cache.login, 0, PAUSE) as writers:
             run(cache, "site", "switch", site)
             writers.wait_for_writes()
-        report(f"cache, switch to {site}: gap", writers.gap, "s", aim=GAP_SECONDS)
+        report_outage(f"cache, switch to {site}: gap", writers.gap, aim=GAP_SECONDS)
         assert (cache.primary()[:4], writers.lost()) == (site, [])
         settle(cache)
         assert up(cache.stack).json["changed"] == 0

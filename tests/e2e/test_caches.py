@@ -14,7 +14,7 @@ import pytest
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.caches import CLUSTER_ACCOUNT, SENTINEL_PORT, cache_account
 from cluster_node.redis.connection import AnswerError, Connection, Login
-from tests.figures import report
+from tests.figures import report, report_outage
 
 from .conftest import Stack, running_lab
 from .support.alert_receiver import ALERT_TIMEOUT, Receiver, alerting_lab, trigger_alerts, wait_until_resolved
@@ -180,7 +180,7 @@ class Cache:
             writers.wait_for_writes()
         self.wait_until_ready()
         lost = len(writers.lost())
-        report(f"cache, {label}{'' if replicas else ', without WAIT'}: gap", writers.gap, "s", aim=aim)
+        report_outage(f"cache, {label}{'' if replicas else ', without WAIT'}: gap", writers.gap, aim=aim)
         if replicas:
             assert lost == 0
         else:

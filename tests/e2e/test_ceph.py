@@ -16,7 +16,7 @@ import yaml
 
 from cluster_cli.security.secrets.store import Secrets
 from cluster_node.ceph.keys import new_key
-from tests.figures import report
+from tests.figures import report, report_outage
 
 from .conftest import Stack, running_lab
 from .support.command import Done, cluster, wait_for
@@ -159,11 +159,11 @@ def wait_for_writes(ceph: Stack) -> None:
         wait_for(f"writes to {name}", lambda it=name, n=goal: acknowledged(ceph, it).count("\n") > n, SECONDS, 2)
 
 
-def report_stalls(ceph: Stack, event: str, aim: float | None = None) -> None:
+def report_stalls(ceph: Stack, event: str, aim: float) -> None:
     for name in WRITERS:
         times = [float(line.split()[1]) for line in acknowledged(ceph, name).splitlines()]
         stall = max(later - earlier for earlier, later in pairwise(times))
-        report(f"Ceph, {event} (load {os.getloadavg()[0]:.0f}): longest wait of {name}", stall, "s", aim=aim)
+        report_outage(f"Ceph, {event} (load {os.getloadavg()[0]:.0f}): longest wait of {name}", stall, aim=aim)
 
 
 @contextmanager

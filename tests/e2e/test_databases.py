@@ -21,7 +21,7 @@ from cluster_node.database.connection import connect as patient
 from cluster_node.database.connection import tls_context
 from cluster_node.database.ledger import Ledger
 from cluster_node.mariadb import gtid
-from tests.figures import report
+from tests.figures import report, report_outage
 
 from .conftest import Stack, running_lab
 from .support import sysbench
@@ -170,7 +170,7 @@ def test_killing_the_writers_node_loses_nothing(database: Database) -> None:
             report(f"{database.mode.name}: return of a killed node", rejoin_times[0], "s", aim=RESTART_SECONDS)
         gaps.append(verdict.gap)
     name = f"{database.mode.name}, writer's node killed: median gap"
-    report(name, statistics.median(gaps), "s", aim=database.mode.gap_seconds)
+    report_outage(name, statistics.median(gaps), aim=database.mode.gap_seconds)
 
 
 def test_a_switchover_loses_nothing(database: Database) -> None:
@@ -182,7 +182,7 @@ def test_a_switchover_loses_nothing(database: Database) -> None:
 
     verdict = database.write_during_fault("switchover", fault)
     assert verdict.good, verdict.summary
-    report(f"{database.mode.name}: pause of a switchover", verdict.gap, "s", aim=SWITCHOVER_SECONDS)
+    report_outage(f"{database.mode.name}: pause of a switchover", verdict.gap, aim=SWITCHOVER_SECONDS)
     assert verdict.in_a_row == 1  # one retry is enough, because the load balancer delays new connections
 
 
@@ -593,7 +593,7 @@ def test_sysbench_continues_after_the_writer_is_killed(database: Database) -> No
     print(f"sysbench: {means[0]:.0f} tps before, {means[1]:.0f} after")
     assert statistics.median(before) > 0
     assert statistics.median(after) > 0  # a single idle second counts towards the reported pause
-    report(f"{database.mode.name}, writer killed: pause of sysbench", stalled, "s", aim=BENCH_SECONDS / 2)
+    report_outage(f"{database.mode.name}, writer killed: pause of sysbench", stalled, aim=BENCH_SECONDS / 2)
     database.settle()
 
 

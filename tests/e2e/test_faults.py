@@ -6,7 +6,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from tests.figures import report
+from tests.figures import report_outage
 
 from .conftest import Stack
 from .support.client import get
@@ -21,7 +21,7 @@ FAILOVER_SECONDS = 1.0
 
 def test_the_virtual_ip_fails_over_when_its_holder_is_killed(stack: Stack) -> None:
     gaps = [kill_holder(stack, VIP) for _ in range(KILLS)]
-    report("holder of the virtual IP killed: median outage", statistics.median(gaps), "s", aim=FAILOVER_SECONDS)
+    report_outage("holder of the virtual IP killed: median outage", statistics.median(gaps), aim=FAILOVER_SECONDS)
 
 
 def test_the_virtual_ip_leaves_a_stopped_balancer(stack: Stack) -> None:
@@ -32,7 +32,7 @@ def test_the_virtual_ip_leaves_a_stopped_balancer(stack: Stack) -> None:
     with ExitStack() as faults:
         gap = measure_outage(VIP, lambda: faults.enter_context(stopped))
         assert "Entering FAULT STATE" in stack.on(holder, journal)
-    report("haproxy stopped: outage", gap, "s", aim=FAILOVER_SECONDS)
+    report_outage("haproxy stopped: outage", gap, aim=FAILOVER_SECONDS)
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from cluster_cli.topology import templates
-from tests.figures import report
+from tests.figures import report_outage
 
 from .conftest import Stack, running_lab
 from .support.command import Done, cluster, wait_for
@@ -163,7 +163,7 @@ def test_the_other_namenode_takes_over(hadoop: Stack, turn: int) -> None:
     assert_drills_passed(done)
     [client] = [row for row in done.json["drills"][0]["clients"] if row["name"] == "hdfs files"]
     name = f"the active NameNode loses power ({turn}, load {os.getloadavg()[0]:.0f}): time without writes"
-    report(name, client["outage"], "s", aim=20)
+    report_outage(name, client["outage"], aim=20)
 
 
 def test_new_settings_restart_all_servers_and_keep_the_files(hadoop: Stack) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.figures import report
+from tests.figures import report, report_outage
 
 from .support.command import wait_for
 from .support.data_tier import only_in_drills
@@ -95,7 +95,7 @@ def test_a_node_loses_power(kube: Kube, node: str) -> None:
     assert_drills_passed(done)
     clients = {row["name"].split()[0]: row for row in done.json["drills"][0]["clients"]}
     assert not clients["kubernetes"]["lost"]
-    report(f"{node} loses power: API without writes", clients["kubernetes"]["outage"], "s", aim=5)
+    report_outage(f"{node} loses power: API without writes", clients["kubernetes"]["outage"], aim=5)
     report(f"{node} loses power: Ingress without pages", clients["ingress"]["outage"], "s")
 
 

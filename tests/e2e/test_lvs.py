@@ -19,7 +19,7 @@ import pytest
 
 from cluster_cli.operations.bench import wrk
 from cluster_cli.providers.containers.image import TEST_IMAGE_VARIABLE
-from tests.figures import report
+from tests.figures import report, report_outage
 
 from .conftest import Stack, running_lab
 from .support.command import cluster, wait_for
@@ -261,7 +261,7 @@ def test_open_connections_survive_the_loss_of_their_director_and_its_return(lab:
         wait_for("an answer", lambda: any(server and at > killed + 2 for at, server in results), 60)
     answered = [at for at, server in results if server]
     gap = max(after - before for before, after in zip(answered, answered[1:], strict=False))
-    report("LVS, director loses power: time without an answer", gap, "s", aim=1)
+    report_outage("LVS, director loses power: time without an answer", gap, aim=1)
     report("LVS, director loses power: load average", os.getloadavg()[0], "")
     try:
         assert list(map(ask, early)) == servers

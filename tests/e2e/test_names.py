@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.figures import report
+from tests.figures import report_outage
 
 from .support import machines
 from .support.client import get
@@ -152,7 +152,7 @@ def test_both_addresses_fail_over_despite_a_broken_notify_program(site: Site) ->
     site.run("lb1", INSTALL_NOTIFY.replace("LAST", '[ "$2" = edge-vip2 ] || sleep 300; exit 1'))
     start = int(time.time())
     gaps = measure_outages(VIPS, lambda: site.machines.kill("lb2"))
-    report("holder of an IPv4 and an IPv6 address killed: outage", max(gaps), "s", aim=1)
+    report_outage("holder of an IPv4 and an IPv6 address killed: outage", max(gaps), aim=1)
     assert site.holds_vips("lb1")
     count_calls = f"{LIST_CALLS} --since=@{start} | grep -c 'edge-vip2 MASTER' || true"
     wait_for(

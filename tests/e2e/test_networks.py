@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.figures import report
+from tests.figures import report_outage
 
 from .conftest import Stack, running_lab
 from .support.client import get
@@ -106,7 +106,7 @@ def test_virtual_ip_moves_on_the_service_network(apart: Stack) -> None:
     apart.settle()
     holder = apart.holder(VIP)
     assert "eth2" in apart.on(holder, f"ip -4 -o address show to {VIP}")
-    report("three networks, holder killed: outage", kill_holder(apart, VIP), "s", aim=1)
+    report_outage("three networks, holder killed: outage", kill_holder(apart, VIP), aim=1)
     apart.settle()  # the virtual IP might be moving back to its preferred node
     other = apart.holder(VIP)
     assert "eth2" in apart.on(other, f"ip -4 -o address show to {VIP}")
@@ -117,7 +117,7 @@ def test_a_cut_service_cable_moves_the_virtual_ip_and_keeps_ssh(apart: Stack) ->
     holder = apart.holder(VIP)
     try:
         gap = measure_outage(VIP, lambda: apart.lab.set_link(holder, up=False, purpose="service"))
-        report("cable of the service network pulled: outage", gap, "s", aim=1.5)
+        report_outage("cable of the service network pulled: outage", gap, aim=1.5)
         wait_for(
             "the virtual IP to leave the node whose cable was pulled",
             lambda: apart.status()["virtual_ips"][VIP]["holders"] != [holder],

@@ -17,7 +17,7 @@ import pytest
 from cluster_cli.security.secrets.store import Secrets
 from tests.audit.image import ensure_image
 from tests.audit.machine import Machine, booted_machine, run_checked
-from tests.figures import report
+from tests.figures import report_outage
 
 from .conftest import Stack, lab_folder, running_lab
 from .support.command import cluster, wait_for
@@ -195,7 +195,7 @@ def test_a_writer_continues_when_the_server_loses_power(stack: Stack, client: Ma
     stats = json.loads(client.ssh(f"cat {result_file}"))
     lines = stack.on("fs2", f"cat /srv/{log}").split()
     assert lines == [str(number) for number in range(stats["lines"])]
-    report(f"NFS with Kerberos, server of {share} lost: pause", stats["pause"], "s", aim=PAUSE_SECONDS)
+    report_outage(f"NFS with Kerberos, server of {share} lost: pause", stats["pause"], aim=PAUSE_SECONDS)
     assert up(stack, "--full", "--only", "shares", "--no-verify") == 0
 
 

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from tests.figures import report
+from tests.figures import report_outage
 
 from .conftest import Stack, running_lab
 from .support import coordination
@@ -99,8 +99,8 @@ def running_clients(stack: Stack) -> Iterator[None]:
     print(f"{sum(load.good.values())} pages, {len(load.bad)} failed; load average {os.getloadavg()[1]:.0f}")
     assert (load.bad, lost, stats["errors"]) == ([], [], [])
     assert int(stack.on("lb1", "wc -l < /srv/uploads/writes/log")) == stats["lines"]
-    report("cache, nodes changed: gap", cache.gap, "s", aim=GAP_SECONDS)
-    report("share, nodes changed: pause", stats["pause"], "s", aim=GAP_SECONDS)
+    report_outage("cache, nodes changed: gap", cache.gap, aim=GAP_SECONDS)
+    report_outage("share, nodes changed: pause", stats["pause"], aim=GAP_SECONDS)
 
 
 def run_under_load(stack: Stack, *commands: str) -> None:
@@ -113,7 +113,7 @@ def run_under_load(stack: Stack, *commands: str) -> None:
     with running_clients(stack):
         (etcd,) = coordination.write_during_fault([coordination.Service(stack, "locks", "lb1")], run_all, PAUSE)
         assert etcd.good, etcd.summary
-        report("etcd, nodes changed: gap", etcd.gap, "s", aim=GAP_SECONDS)
+        report_outage("etcd, nodes changed: gap", etcd.gap, aim=GAP_SECONDS)
     rerun = cluster("up", stack.folder, "--no-verify", "-o", "json")
     assert (rerun.code, rerun.json["changed"]) == (0, 0), rerun
 

@@ -16,7 +16,7 @@ from cluster_cli.services.pacemaker.fence_devices import MPATHPERSIST
 from cluster_cli.services.san.luns import TARGET_UNIT
 from cluster_cli.services.san.status import QUERY as PATHS
 from cluster_cli.topology.san import reservation_key
-from tests.figures import report
+from tests.figures import report, report_outage
 
 from .conftest import KEPT_LABS_DIR, Stack, lab_folder, remove_earlier_labs, remove_lab
 from .support.command import Done, cluster, wait_for
@@ -170,7 +170,7 @@ def test_the_drill_of_a_lost_path_passes(lab: Stack) -> None:
 @pytest.mark.parametrize("portal", PORTALS)
 def test_writes_continue_while_one_path_is_cut(lab: Stack, portal: str) -> None:
     seconds = stall(lab, f"without-{portal}", lambda: cut(lab, [portal], 20))
-    report("iSCSI: writes stall after the loss of one path", seconds, "s", aim=10)
+    report_outage("iSCSI: writes stall after the loss of one path", seconds, aim=10)
     assert seconds < 19, "the writes waited until the fault ended"
 
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from tests.figures import report
+from tests.figures import report_outage
 
 from .conftest import Stack, lab_folder
 from .support.alert_receiver import Receiver, alerting_lab, wait_until_resolved
@@ -131,7 +131,7 @@ def switch(sites, target, run):
     writers.wait_for_more(target)
     writers.stop(*CLIENTS)
     before, after = writers.acknowledged(OTHER_SITE[target]), writers.acknowledged(target)
-    report(f"share, switch to {target}: gap", writers.gap(), "s", aim=GAP_SECONDS)
+    report_outage(f"share, switch to {target}: gap", writers.gap(), aim=GAP_SECONDS)
     assert max(before.values()) < min(after.values())
     sites.wait_for_copy()
     assert all({*before, *after} <= writers.complete(site) for site in CLIENTS)
@@ -154,7 +154,7 @@ def lose_site(sites, lost, run):
     writers.wait_for_more(OTHER_SITE[lost], 10)
     writers.stop(OTHER_SITE[lost])
     seconds = min(writers.acknowledged(OTHER_SITE[lost]).values()) - start
-    report("share: first write after a promotion", seconds, "s", aim=PROMOTION_SECONDS)
+    report_outage("share: first write after a promotion", seconds, aim=PROMOTION_SECONDS)
     print(*re.findall("missing: .*", output))
     return writers
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from tests.figures import report
+from tests.figures import report, report_outage
 
 from .conftest import Stack
 from .support import nfs_handles
@@ -155,7 +155,7 @@ class Share:
         wait_for("the last writes to reach all copies of the share", self.is_healed, HEAL_SECONDS, every=1)
         nodes = self.stack.workspace.topology.shares[self.name].nodes
         equal = len({self.stack.on(node, DIGEST.replace("SHARE", self.name)) for node in nodes}) == 1
-        report(f"share, {label}: pause", stats["pause"], "s", aim=PAUSE_SECONDS)
+        report_outage(f"share, {label}: pause", stats["pause"], aim=PAUSE_SECONDS)
         report(f"share, {label}: healed after", heal_time, "s")
         assert not stats["errors"], stats
         assert lines == stats["lines"]
@@ -226,7 +226,7 @@ def test_a_vanished_client_does_not_block_its_file_for_long(share: Share) -> Non
         stack.lab.set_link("client", up=True)
     stack.on("client", "systemctl stop writer")
     stack.settle(HEAL_SECONDS)
-    report("share, a writing client vanishes: pause", pause, "s", aim=PAUSE_SECONDS)
+    report_outage("share, a writing client vanishes: pause", pause, aim=PAUSE_SECONDS)
     assert pause < 30  # with the defaults of GlusterFS, the bricks wait 42 s
 
 
@@ -269,7 +269,7 @@ def test_nfs_clients_continue_with_another_server(share: Share) -> None:
     list_bad_files = 'cd /srv/uploads/public && for i in {}; do [ "$(cat $i)" = $i ] || echo $i; done'
     lost = share.stack.on("fs2", list_bad_files.format(" ".join(copied()))).split()
     assert not lost
-    report("share, power loss of the NFS server: pause", stats["pause"], "s", aim=NFS_PAUSE_SECONDS)
+    report_outage("share, power loss of the NFS server: pause", stats["pause"], aim=NFS_PAUSE_SECONDS)
     show_start_times = "systemctl show --value -p ActiveEnterTimestampMonotonic srv-uploads.mount nginx"
     mounted, serving = map(int, share.stack.on(server, show_start_times).split())
     assert 0 < mounted < serving

@@ -19,7 +19,7 @@ from datetime import UTC, datetime
 import pytest
 
 from cluster_node.drill.verdict import OK, UNKNOWN
-from tests.figures import report
+from tests.figures import report, report_outage
 
 from .conftest import lab_folder, running_lab
 from .support import following_cost
@@ -59,7 +59,7 @@ def switch(sites, target, run):
         run("site", "switch", target)
         ledger.wait_for(ROWS, 60)
     verdict = sites.verdict(ledger)
-    report(f"{sites.mode}, switch to {target}: gap", verdict.gap, "s", aim=GAP_SECONDS)
+    report_outage(f"{sites.mode}, switch to {target}: gap", verdict.gap, aim=GAP_SECONDS)
     assert verdict.good, verdict.summary
     assert (sites.is_writable(target), sites.is_writable(OTHER_SITE[target])) == (True, False)
     assert f"A {sites.addresses[target]}" in (sites.stack.folder / "dns-update-main.txt").read_text()
@@ -77,7 +77,7 @@ def lose_site(sites, lost, run):
     start = time.monotonic()
     output = run("site", "promote", OTHER_SITE[lost], "--yes").err
     seconds = sites.seconds_until_writes(OTHER_SITE[lost], start)
-    report(f"{sites.mode}: first write after a promotion", seconds, "s", aim=PROMOTION_SECONDS)
+    report_outage(f"{sites.mode}: first write after a promotion", seconds, aim=PROMOTION_SECONDS)
     print(*(line for line in output.splitlines() if line.startswith("missing")))
     return ledger
 
@@ -195,7 +195,7 @@ def test_the_primaries_of_both_sites_hand_over_before_they_restart(sites):
         done = cluster("up", sites.stack.folder, "--no-verify", timeout=900)
         ledger.wait_for(ROWS, 60)
     verdict = sites.verdict(ledger)
-    report("restart of both sites: gap", verdict.gap, "s", aim=GAP_SECONDS)
+    report_outage("restart of both sites: gap", verdict.gap, aim=GAP_SECONDS)
     assert done.code == 0, done
     assert "no other node took over" not in done.out + done.err
     assert {sites.sql(node, "SELECT @@back_log").strip() for node in ("east1", "west1")} == {"90"}
@@ -241,7 +241,7 @@ def test_the_active_site_continues_if_either_the_other_site_or_the_witness_is_cu
         sites.run("site", "reconnect")
     verdict = sites.verdict(ledger)
     assert verdict.good, verdict.summary
-    report(f"{sites.mode}, {lost} cut off: gap", verdict.gap, "s", aim=GAP_SECONDS)
+    report_outage(f"{sites.mode}, {lost} cut off: gap", verdict.gap, aim=GAP_SECONDS)
 
 
 @only_in_drills

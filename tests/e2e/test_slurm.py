@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.figures import report
+from tests.figures import report_outage
 
 from .support.command import cluster, wait_for
 from .support.data_tier import only_in_drills
@@ -217,7 +217,7 @@ def test_no_job_is_lost_when_the_controller_and_then_a_compute_node_lose_power(h
     hpc.stack.lab.kill("ctl1")
     began = time.monotonic()
     hpc.as_user("until timeout 4 sbatch -o /dev/null --wrap true; do :; done")
-    report("Slurm's controller loses power: time until a job is accepted", time.monotonic() - began, "s", aim=15)
+    report_outage("Slurm's controller loses power: time until a job is accepted", time.monotonic() - began, aim=15)
     wait_for("a job on compute1", lambda: "RUNNING:compute1" in states(), 300, every=1)
     hpc.stack.lab.kill("compute1")
     wait_for("an empty queue", lambda: not states(), 1200, every=5)

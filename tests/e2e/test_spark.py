@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from cluster_cli.topology import templates
-from tests.figures import report
+from tests.figures import report, report_outage
 
 from .conftest import Stack, running_lab
 from .support.command import Done, cluster, wait_for
@@ -153,7 +153,7 @@ def test_the_other_master_takes_over(spark: Stack, turn: int) -> None:
     done = drill(spark, "spark/masters/node-killed", "--seconds", "30")
     assert_drills_passed(done)
     outages = {row["name"]: row["outage"] for row in done.json["drills"][0]["clients"]}
-    report(f"Spark's active master loses power ({turn}): no active master", outages["spark master"], "s", aim=20)
+    report_outage(f"Spark's active master loses power ({turn}): no active master", outages["spark master"], aim=20)
     report(f"Spark's active master loses power ({turn}): a running application waits", outages["spark jobs"], "s")
 
 

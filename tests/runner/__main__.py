@@ -25,7 +25,8 @@ from tests.runner.session import Session, engine_problem, say, use_own_programs
 from tests.runner.summary import summary
 
 BUDGET_MINUTES = 40  # with the overtime of a group that hangs, a run still ends within CI's 90 minutes
-ROUND = LOGS / "round.json"  # the fingerprints of the groups that have passed in an unfinished run of all groups
+ROUND = LOGS / "round.json"  # the fingerprints of the groups that have passed in an unfinished run
+RUNS = {"release": (False,), "long": (True,), "all": (False, True)}  # the values of `Group.is_long`
 LeftOut = Mapping[str, Sequence[Group]]
 
 
@@ -50,9 +51,10 @@ def read_round() -> dict[str, str]:
     return dict(json.loads(ROUND.read_text())) if ROUND.exists() else {}
 
 
-def rest_of_round() -> tuple[list[Group], LeftOut]:
-    """Return the groups that a run of all groups still has to run, and those that it has done."""
-    passed, listed = read_round(), [group for group in all_groups() if group.when is not When.NAMED]
+def rest_of_round(name: str) -> tuple[list[Group], LeftOut]:
+    """Return the groups that one of RUNS still has to run, and those that it has done."""
+    passed = read_round()
+    listed = [group for group in all_groups() if group.when is not When.NAMED and group.is_long in RUNS[name]]
     done = [group for group in listed if passed.get(group.name) == fingerprint(group)]
     reason = f"passed earlier in this run (delete {LOGS.name}/{ROUND.name} to start again)"
     return [group for group in listed if group not in done], {reason: done}
@@ -67,7 +69,7 @@ def show_groups() -> None:
     signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # end quietly if the reader does
     record = read_record()
     for group in all_groups():
-        if group.when not in (When.CHECK, When.NAMED):
+        if group.when is not When.NAMED:
             entry = record.get(group.name)
             changed = "" if has_passed(entry, fingerprint(group)) else "; changed or failed since"
             say(
@@ -101,7 +103,7 @@ def run(groups: list[Group], left_out: LeftOut, *, budget: float, is_round: bool
 def main() -> int:
     parser = argparse.ArgumentParser(prog="scripts/test", description=__doc__)
     parser.add_argument("groups", nargs="*", metavar="GROUP", help="a name, a kind such as `e2e`, or a pattern")
-    parser.add_argument("--all", action="store_true", help="run every group, or continue such a run")
+    parser.add_argument("--run", choices=RUNS, help="start or continue the release run, the long run, or both")
     parser.add_argument(
         "--budget", type=float, default=BUDGET_MINUTES, metavar="MINUTES", help="default: %(default)s"
     )
@@ -117,8 +119,8 @@ def main() -> int:
         except LookupError as error:
             parser.error(str(error))
         return run(groups, {}, budget=math.inf, is_round=False)
-    if options.all:
-        return run(*rest_of_round(), budget=math.inf, is_round=True)
+    if options.run:
+        return run(*rest_of_round(options.run), budget=math.inf, is_round=True)
     return run(*due_groups(), budget=options.budget * 60, is_round=False)
 
 

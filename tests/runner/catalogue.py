@@ -14,6 +14,7 @@ from tests.paths import ROOT
 from tests.runner import molecule
 from tests.runner.files import declared_owners, relative, with_support
 from tests.runner.group import Group, When
+from tests.runner.runs import divided
 
 CORE = ("conformance/web", "conformance/database")
 EDITS, EDIT_STEP = "tests/conformance/edits", "test_an_edit_loses_nothing_without_a_question"
@@ -39,7 +40,7 @@ WHEN_IDLE = ("sh", "-c", '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec n
 @cache
 def all_groups() -> tuple[Group, ...]:
     """Return every group."""
-    return (*checks(), *conformance(), *molecule.groups(), *end_to_end())
+    return tuple(divided([*checks(), *conformance(), *molecule.groups(), *end_to_end()]))
 
 
 def named_groups(patterns: Sequence[str]) -> list[Group]:

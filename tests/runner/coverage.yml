@@ -91,7 +91,6 @@ Zabbix:
     - separate networks
     - a restore
     - a new API token
-    - "`cluster upgrade`"
     - an interrupted import
     - existing machines
   awaits: {conformance/zabbix: "Prometheus beside Zabbix, and a replaced node"}
@@ -143,7 +142,6 @@ Ceph:
   uses: Labs, with files as the disks of OSDs. A loss of power is a killed container. The alerts get made-up metrics.
   lacks:
     - real disks
-    - "`cluster upgrade`"
     - the recovery of lost monitors
     - the copy of a lost site's data
     - the eviction of the kernel's client, and a snapshot through it
@@ -165,7 +163,7 @@ Slurm:
   uses: >-
     podman's containers with cgroup v1, and nodes with their own kernel for cgroup v2. GPUs are device files, with stand-ins for the driver
     and for `nvidia-smi`, which follows its manual.
-  lacks: [a real GPU or driver, "`cluster upgrade`", docker, a mail server with TLS or a login]
+  lacks: [a real GPU or driver, docker, a mail server with TLS or a login]
   awaits:
     drill/slurm_machines: cgroup v2, existing machines, and the GPU driver with its reboot
     drill/slurm_jobs: the mail of jobs, and changed partitions
@@ -204,7 +202,9 @@ Empty machines:
   lacks: [a new backup node whose repository is in a bucket, Kubernetes without workers]
 Rehearsals:
   page: rehearse
-  uses: The twin of one node with a load balancer and a web server. For the other templates, only the twin's topology is checked.
+  uses: >-
+    Twins of a load balancer with a web server, of a database, and of Kubernetes. For the other templates, only the twin's topology is
+    checked.
   lacks: [a running twin of any other service]
 Runners:
   page: runners
@@ -216,13 +216,14 @@ Runners:
 Bundles:
   page: closed-sites
   uses: >-
-    The three-tier example with a Redis cache, as a podman lab on Debian 13, in a network namespace without a route out. Existing machines
-    with Debian 12 and an additional repository were tried once, as containers.
+    The three-tier example with a Redis cache, and the template of Kubernetes, as podman labs on Debian 13 in a network namespace without a
+    route out. Existing machines with Debian 12 and an additional repository were tried once, as containers.
   lacks:
     - "`--architecture`"
     - docker
     - "`lab.image`"
     - any other service on nodes
+    - a node with its own kernel
     - the archives of Hadoop, Spark and OpenSearch beyond the control machine's cache
 Renewal of certificates:
   page: certificates

@@ -11,7 +11,7 @@ class When(Enum):
     CHECK = "always, and it needs no nodes"
     CORE = "always"
     CHANGED = "if it has not passed with its own files as they are"
-    DRILL = "like CHANGED, but only after a first pass in `make test-all`, and with no other lab"
+    DRILL = "like CHANGED, but only after a first pass in `make test-all`"
     NAMED = "only by name, because other groups contain its tests"
 
 
@@ -27,7 +27,9 @@ class Group:
         remove_nodes: Removes the group's nodes, if the process leaves them.
         needs: Programs that no package of Debian or PyPI has. A comment `# Needs: NAME` in a test names them.
             Like a drill, such a group runs in `make test` only after a first pass.
-        is_heavy: Whether its lab keeps two processors busy. A comment `# Heavy: REASON` in an example says so.
+        is_heavy: Whether its lab keeps two processors busy. A comment `# Heavy: REASON` in an example says so,
+            and runs.yml for a drill.
+        is_long: Whether it belongs to the long run. All other groups make the release run.
     """
 
     name: str
@@ -40,6 +42,7 @@ class Group:
     remove_nodes: Callable[[], None] = field(default=lambda: None, compare=False)
     needs: tuple[str, ...] = ()
     is_heavy: bool = False
+    is_long: bool = False
 
     @property
     def kind(self) -> str:
@@ -47,5 +50,5 @@ class Group:
 
     @property
     def is_drill(self) -> bool:
-        """Return whether the group runs all its faults, takes no shortcuts, and needs the machine for itself."""
+        """Return whether the group runs all its faults, and takes no shortcuts."""
         return "CLUSTER_DRILL" in self.env

@@ -41,7 +41,7 @@ class Schedule:
     def run_all(self, groups: Sequence[Group]) -> None:
         """Run the groups that fit into the budget, in order. Checks run beside the labs, and heavy labs alone."""
         checks = [group for group in groups if group.when is When.CHECK]
-        alone = [group for group in groups if group.is_drill or group.is_heavy]
+        alone = [group for group in groups if group.is_heavy]
         with ThreadPoolExecutor(len(checks) + 1) as beside, ThreadPoolExecutor(self.labs) as labs:
             started = [
                 (beside if group in checks else labs).submit(self.first_try, group)

@@ -133,7 +133,7 @@ class Session:
         """Update the record and the table. Unless it is renewed, a pass that tells nothing new changes neither."""
         self.may_record = self.may_record and not differs_from(self.commit)
         group, record = outcome.group, read_record()
-        if not self.may_record or group.when in (When.CHECK, When.NAMED):
+        if not self.may_record or group.when is When.NAMED:
             return
         entry, files = record.get(group.name), self.fingerprints[group]
         known = outcome.verdict == "passed" and has_passed(entry, files)

@@ -13,6 +13,7 @@ from tests.runner.coverage import coverage_section
 from tests.runner.group import When
 from tests.runner.limits import known_limits
 from tests.runner.record import Pass, read_record
+from tests.runner.runs import SHORT_KINDS, short_form
 
 PAGE = ROOT / "docs/reference/supported.md"
 INTRODUCTION = """# What is supported and tested
@@ -51,6 +52,14 @@ A drill is the same group with all its faults, and without the shortcuts that ma
 | Group | What it shows | Short form | Drill |
 |---|---|---|---|
 """
+RUNS = """
+## Duration
+
+The minutes are the sum of the groups' last passes. Most groups of the release run go two at a time.
+
+| Run | Groups with a pass | Minutes |
+|---|---|---|
+"""
 LIMITS = """
 ## Known limits
 
@@ -60,7 +69,6 @@ These groups do not pass.
 |---|---|
 """
 SOFTWARE = re.compile(r"^# Software: (.+)$", re.MULTILINE)  # in an example: what the system itself lacks
-DRILL_OF = {"e2e": "drill", "molecule": "drill-role"}
 
 
 def cell(entry: Pass | None) -> str:
@@ -94,11 +102,25 @@ def service_rows(record: Mapping[str, Pass]) -> Iterator[str]:
 
 def other_rows(record: Mapping[str, Pass]) -> Iterator[str]:
     listed = {group.name: group for group in all_groups() if group.when is not When.NAMED}
-    for kind, drill_kind in DRILL_OF.items():
-        for drill in (group for group in listed.values() if group.kind == drill_kind):
-            short = drill.name.replace(drill_kind, kind, 1)
+    for kind in SHORT_KINDS:
+        for drill in (group for group in listed.values() if group.kind == kind):
+            short = short_form(drill)
             name, short_cell = (short, cell(record.get(short))) if short in listed else (drill.name, "")
-            yield f"| `{name}` | {drill.about} | {short_cell} | {cell(record.get(drill.name))} |\n"
+            run = " (long run)" * drill.is_long
+            yield f"| `{name}` | {drill.about} | {short_cell} | {cell(record.get(drill.name))}{run} |\n"
+
+
+def run_rows(record: Mapping[str, Pass]) -> Iterator[str]:
+    listed = [group for group in all_groups() if group.when is not When.NAMED]
+    checks = [group for group in listed if group.when is When.CHECK]
+    runs = {f"`{group.name}`, in `make test`": [group] for group in checks} | {
+        "`make test-release`": [group for group in listed if not group.is_long],
+        "`make test-long`": [group for group in listed if group.is_long],
+    }
+    for title, groups in runs.items():
+        passes = [record[group.name] for group in groups if group.name in record]
+        minutes = sum(entry.seconds for entry in passes) / 60
+        yield f"| {title} | {len(passes)} of {len(groups)} | {minutes:,.0f} |\n"
 
 
 def limit_rows(limits: Mapping[str, str]) -> Iterator[str]:
@@ -108,7 +130,7 @@ def limit_rows(limits: Mapping[str, str]) -> Iterator[str]:
 
 def page(record: Mapping[str, Pass]) -> str:
     tables = [INTRODUCTION, *system_rows(), SERVICES_HEAD, *service_rows(record), OTHERS, *other_rows(record)]
-    return "".join([*tables, *limit_rows(known_limits()), coverage_section(record)])
+    return "".join([*tables, RUNS, *run_rows(record), *limit_rows(known_limits()), coverage_section(record)])
 
 
 def write_table() -> None:

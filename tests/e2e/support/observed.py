@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 
 from cluster_node.database.ledger import Ledger
 from cluster_node.drill.verdict import longest_gap, verdict
-from tests.figures import report
+from tests.figures import report_outage
 
 from .client import Load
 from .command import cluster, start
@@ -86,7 +86,7 @@ def running_clients(database: Database) -> Iterator[Clients]:
     print(f"{database.mode.name}: {pages}; {writes}; load average {os.getloadavg()[2]:.0f}")
     assert result.good, result.summary
     assert not load.bad, load.bad[:5]
-    report(f"{database.mode.name}, nodes changed: gap", result.gap, "s", aim=GAP_SECONDS)
+    report_outage(f"{database.mode.name}, nodes changed: gap", result.gap, aim=GAP_SECONDS)
 
 
 def with_current_nodes(database: Database) -> Database:

@@ -8,6 +8,10 @@ import pytest
 from tests.bench import page, run
 from tests.bench.figures import table
 from tests.bench.measurements import MEASUREMENTS
+from tests.conformance.examples import examples
+from tests.conformance.outages import too_slow
+from tests.conformance.subject import node_losses
+from tests.figures import report_outage
 
 
 def test_a_missed_aim_is_reported():
@@ -68,3 +72,27 @@ def test_nothing_is_measured_while_other_programs_run(tmp_path, monkeypatch):
     with pytest.raises(SystemExit, match="other programs use the processors"):
         run.main()
     assert not list(tmp_path.iterdir())
+
+
+def test_a_missed_aim_fails_the_run_after_the_page_is_written(tmp_path, monkeypatch):
+    written = []
+    script = "from tests.figures import report; report('gap', 3, 's', aim=2); report('other', 1, 's', aim=2)"
+    monkeypatch.setattr(run, "FOLDER", tmp_path)
+    monkeypatch.setattr(run, "is_idle", lambda: True)
+    monkeypatch.setattr(page, "write", written.append)
+    monkeypatch.setattr(run, "MEASUREMENTS", {"slow": (sys.executable, "-c", script)})
+    with pytest.raises(SystemExit, match=r"^gap: 3 s; aim 2, MISSED$"):
+        run.main()
+    assert written
+
+
+def test_an_outage_far_above_its_aim_fails():
+    report_outage("gap", 19, aim=4)
+    with pytest.raises(AssertionError, match="the limit is 20 s"):
+        report_outage("gap", 21, aim=4)
+
+
+def test_only_the_own_clients_of_a_target_have_its_limit():
+    drill, *_ = node_losses(examples()["caches"].topology)
+    clients = [{"name": "cache sessions", "outage": 31}, {"name": "database main", "outage": 99}]
+    assert list(too_slow(drill.target, {"clients": clients})) == ["cache sessions waited 31 s; the limit is 30 s"]

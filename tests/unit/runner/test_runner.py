@@ -8,13 +8,14 @@ from dataclasses import replace
 import pytest
 
 from tests.runner import process
-from tests.runner.__main__ import due_groups
+from tests.runner.__main__ import due_groups, rest_of_round
 from tests.runner.catalogue import CORE, all_groups, named_groups
 from tests.runner.files import checkout_files, declared_owners, files_of, own_files
 from tests.runner.group import Group, When
 from tests.runner.limits import known_limits
 from tests.runner.process import Outcome, run_group
 from tests.runner.record import Pass, read_record, updated, write_record
+from tests.runner.runs import exceptions
 from tests.runner.schedule import Schedule
 from tests.runner.selection import in_order, is_due
 from tests.runner.summary import summary
@@ -76,6 +77,18 @@ def test_the_declared_owners_name_existing_groups_and_files():
     modules = {g.name.replace("drill/", "e2e/").partition("-")[0] for g in named_groups(["drill"])}
     assert modules <= {*declared_owners()}
     assert not [entry for entries in declared_owners().values() for entry in entries if not files_of(entry)]
+
+
+def test_each_group_is_in_the_release_run_or_in_the_long_run():
+    def names(run):
+        due, done = rest_of_round(run)
+        return {g.name for groups in (due, *done.values()) for g in groups}
+
+    release, long = names("release"), names("long")
+    assert (release | long, release & long) == (names("all"), set())
+    assert {g.name for g in all_groups() if g.when in (When.CHECK, When.CORE, When.CHANGED)} <= release
+    assert {"drill/lost_data_nodes", "drill/drbd", *exceptions()["heavy"]} <= release
+    assert {"drill/tls", "drill/sites-mysql", *exceptions()["long"]} <= long
 
 
 def test_an_unknown_group_gets_a_suggestion():
