@@ -3,11 +3,13 @@
 import json
 import os
 import time
+from collections.abc import Iterator
 from typing import Any
 
 from cluster_node.backup.backup import BINLOGS, Backup
 from cluster_node.backup.settings import DATA_DIR, hold_lock
 from cluster_node.base.files import read_json, write_atomically
+from cluster_node.base.metrics import Sample, write_samples
 
 STATE_FILE, METRICS_FILE = f"{DATA_DIR}/state.json", f"{DATA_DIR}/metrics/cluster_backup.prom"
 HELP = {
@@ -54,9 +56,9 @@ def update(name: str, kind: str, **result: Any) -> None:
     with hold_lock("state"):
         document = read()
         document["databases"].setdefault(name, {}).setdefault(kind, {}).update(result)
-        for path, text in ((STATE_FILE, json.dumps(document, indent=1)), (METRICS_FILE, format_metrics(document))):
-            os.makedirs(os.path.dirname(path), exist_ok=True)
-            write_atomically(path, text)
+        os.makedirs(os.path.dirname(METRICS_FILE), exist_ok=True)  # it is below the folder of STATE_FILE
+        write_atomically(STATE_FILE, json.dumps(document, indent=1))
+        write_samples(METRICS_FILE, "cluster_backup", samples(document), HELP, durable=True)
 
 
 def watch(name: str, *kinds: str) -> None:
@@ -88,26 +90,13 @@ def record_failure(name: str, kind: str, reason: str) -> None:
     update(name, kind, bad={"at": round(time.time(), 3), "why": reason})
 
 
-def format_metrics(document: Document) -> str:
-    """Return the metrics in the Prometheus text format."""
-    rows: dict[str, list[str]] = {name: [] for name in HELP}
+def samples(document: Document) -> Iterator[Sample]:
+    """Yield the metrics of all results."""
     for database, kinds in sorted(document["databases"].items()):
         for kind, result in sorted(kinds.items()):
-            labels, success = f'{{database="{database}",kind="{kind}"}}', result.get("good")
-            rows["failed"].append(f"cluster_backup_failed{labels} {int(bool(result.get('bad')))}")
-            if success:
-                rows["last_success_timestamp_seconds"].append(
-                    f"cluster_backup_last_success_timestamp_seconds{labels} {success['at']:.0f}"
-                )
+            labels = {"database": database, "kind": kind}
+            yield "failed", labels, bool(result.get("bad"))
+            if success := result.get("good"):
+                yield "last_success_timestamp_seconds", labels, round(success["at"])
                 for name, key in (("bytes", "bytes"), ("stored_bytes", "stored"), ("duration_seconds", "seconds")):
-                    if key in success:
-                        rows[name].append(f"cluster_backup_{name}{labels} {success[key]}")
-    lines = []
-    for name, samples in rows.items():
-        if samples:
-            lines += [
-                f"# HELP cluster_backup_{name} {HELP[name]}",
-                f"# TYPE cluster_backup_{name} gauge",
-                *samples,
-            ]
-    return "\n".join(lines) + "\n"
+                    yield name, labels, success.get(key)

@@ -6,7 +6,7 @@ from contextlib import suppress
 from importlib import import_module
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.files import write_atomically
+from cluster_node.base.metrics import Sample, write_samples
 from cluster_node.ceph import osds, s3
 from cluster_node.ceph.existing import CONFIGURATION
 from cluster_node.ceph.tools import METRIC, METRICS_FILE, Row, ask
@@ -82,29 +82,32 @@ def recovery(settings: Row) -> str:
     )
 
 
-def metrics(state: Row | None) -> Iterator[str]:
-    """Yield the metrics, without their prefix."""
-    yield f"has_quorum {int(state is not None)}"
+def metrics(state: Row | None) -> Iterator[Sample]:
+    """Yield the metrics of the cluster's state."""
+    yield "has_quorum", {}, state is not None
     if state:
-        yield f"health {HEALTH.index(state['health'])}"
-        yield f"monitors_in_quorum {len(state['quorum'])}"
-        yield from (f'check{{check="{code}"}} 1' for code in state["checks"])
-        yield from (f'osd_up{{osd="{row["id"]}",node="{row["node"]}"}} {int(row["up"])}' for row in state["osds"])
-        yield from (f'placement_groups{{state="{key}"}} {it}' for key, it in state["placement_groups"].items())
-        yield from (f"{key} {state[key]}" for key in ("objects_to_copy", "used_bytes", "total_bytes"))
+        yield "health", {}, HEALTH.index(state["health"])
+        yield "monitors_in_quorum", {}, len(state["quorum"])
+        yield from (("check", {"check": code}, 1) for code in state["checks"])
+        yield from (("osd_up", {"osd": row["id"], "node": row["node"]}, row["up"]) for row in state["osds"])
+        yield from (("placement_groups", {"state": key}, it) for key, it in state["placement_groups"].items())
+        yield from ((key, {}, state[key]) for key in ("objects_to_copy", "used_bytes", "total_bytes"))
 
 
-def disk_metrics() -> Iterator[str]:
+def disk_metrics() -> Iterator[Sample]:
     """Yield how full each OSD is. Only an active manager knows that."""
     with suppress(RefusedError):
         tree, usage = answers("osd tree", "osd df")
         nodes = {row["id"]: row["node"] for row in osds.rows_of(tree)}
         for row in (row for row in usage["nodes"] if row["kb"] and row["id"] in nodes):
-            yield f'osd_used_ratio{{osd="{row["id"]}",node="{nodes[row["id"]]}"}} {row["kb_used"] / row["kb"]:.4f}'
+            yield (
+                "osd_used_ratio",
+                {"osd": row["id"], "node": nodes[row["id"]]},
+                round(row["kb_used"] / row["kb"], 4),
+            )
 
 
 def write_metrics(settings: Row) -> None:
     """Write the file for the node exporter."""
     state = describe(settings).get("cluster")
-    lines = (*metrics(state), *(disk_metrics() if state and state["manager"] else ()))
-    write_atomically(METRICS_FILE, "".join(f"{METRIC}_{line}\n" for line in lines), durable=False)
+    write_samples(METRICS_FILE, METRIC, (*metrics(state), *(disk_metrics() if state and state["manager"] else ())))

@@ -18,7 +18,8 @@ from typing import Any
 from cluster_node.base.advancing import wait_while_advancing
 from cluster_node.base.commands import run
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.files import read_json, write_atomically
+from cluster_node.base.files import read_json
+from cluster_node.base.metrics import write_samples
 from cluster_node.base.steps import run_step
 from cluster_node.base.waiting import wait_for
 from cluster_node.hadoop import state
@@ -40,8 +41,7 @@ RETRY_SECONDS, ELECTION_SECONDS, STALLED_SECONDS = 1, 180, 600
 
 def write_metrics(settings: Settings, path: str) -> None:
     """Write the file for the node exporter."""
-    lines = state.metric_lines(settings["node"], state.status(settings))
-    write_atomically(path, "".join(f"cluster_hadoop_{line}\n" for line in lines), durable=False)
+    write_samples(path, "cluster_hadoop", state.samples(settings["node"], state.status(settings)))
 
 
 def journal_works(settings: Settings) -> bool:

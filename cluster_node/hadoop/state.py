@@ -5,6 +5,7 @@ import socket
 from collections.abc import Iterator
 from contextlib import suppress
 
+from cluster_node.base.metrics import Sample
 from cluster_node.hadoop.pages import JOURNAL_PORT, Page, Settings, active_address, ha_state, read_bean, read_page
 
 STALE_SECONDS = 30  # after this time without a heartbeat, a NameNode avoids a DataNode
@@ -90,8 +91,8 @@ def nodemanagers(settings: Settings, manager: str) -> dict[str, str | None]:
     return {node: states.get(address) for node, address in listed if node not in settings["drained"]}
 
 
-def metric_lines(node: str, state: Page) -> Iterator[str]:
-    """Yield a node's state as samples for Prometheus, without their common prefix."""
+def samples(node: str, state: Page) -> Iterator[Sample]:
+    """Yield a node's state as metrics."""
     own = {
         server: {node: state[server]}
         for server in ("namenode", "journalnode", "resourcemanager")
@@ -100,8 +101,11 @@ def metric_lines(node: str, state: Page) -> Iterator[str]:
     others = {server: state.get(f"{server}s", {}) for server in ("datanode", "nodemanager")}
     for server, states in (own | others).items():
         for name, text in states.items():
-            is_up = text in ("active", "standby", *ADMIN_STATES.values())
-            yield f'server_up{{server="{server}",node="{name}"}} {int(is_up)}'
+            yield (
+                "server_up",
+                {"server": server, "node": name},
+                text in ("active", "standby", *ADMIN_STATES.values()),
+            )
     for server in sorted(own.keys() - {"journalnode"}):
-        yield f'active{{server="{server}"}} {int(state[server] == "active")}'
-    yield from (f"{name} {int(value)}" for name, value in (state.get("hdfs") or {}).items())
+        yield "active", {"server": server}, state[server] == "active"
+    yield from ((name, {}, int(value)) for name, value in (state.get("hdfs") or {}).items())

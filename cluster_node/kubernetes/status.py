@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.files import write_atomically
+from cluster_node.base.metrics import Sample, write_samples
 from cluster_node.kubernetes import certificates, health
 from cluster_node.kubernetes.api import Api, is_ready
 from cluster_node.kubernetes.members import Member
@@ -53,25 +53,24 @@ def describe(settings: Settings) -> dict[str, Any]:
     return row
 
 
-def samples(settings: Settings) -> Iterator[tuple[str, float]]:
+def samples(settings: Settings) -> Iterator[Sample]:
     """Yield the metrics of this node."""
     row = describe(settings)
     for name, path in certificates.files(settings).items():
         begins, ends = certificates.validity(path)
-        yield f'certificate_start_seconds{{name="{name}"}}', begins
-        yield f'certificate_end_seconds{{name="{name}"}}', ends
+        yield "certificate_start_seconds", {"name": name}, int(begins)
+        yield "certificate_end_seconds", {"name": name}, int(ends)
     if is_control_plane(settings):
         state = row.get("etcd", {}).get("state")
         servers = {**row["servers"], "etcd": state in ("leader", "follower")}
-        yield from ((f'server_up{{server="{name}"}}', is_up) for name, is_up in servers.items())
-        yield "etcd_leader", state == "leader"
+        yield from (("server_up", {"server": name}, is_up) for name, is_up in servers.items())
+        yield "etcd_leader", {}, state == "leader"
     if "nodes" in row:
-        yield "dns_pods", row["dns"]
+        yield "dns_pods", {}, row["dns"]
         for name in settings["nodes"]:
-            yield f'node_ready{{node="{name}"}}', row["nodes"].get(name, {}).get("ready", False)
+            yield "node_ready", {"node": name}, row["nodes"].get(name, {}).get("ready", False)
 
 
 def write_metrics(settings: Settings) -> None:
     """Write the file for the node exporter."""
-    text = "".join(f"{METRIC}_{name} {int(value)}\n" for name, value in samples(settings))
-    write_atomically(METRICS_FILE, text, durable=False)
+    write_samples(METRICS_FILE, METRIC, samples(settings))

@@ -223,9 +223,7 @@ VERBS: Mapping[str, Callable[..., None]] = {
     "repair": repair,
     "status": lambda: print(reports.status(read_json(SETTINGS)["services"])),
     "parts": lambda: print(reports.parts(read_json(APPLIED)["services"])),
-    "metrics": lambda path: write_atomically(
-        path, reports.metrics(read_json(SETTINGS)["services"]), durable=False
-    ),
+    "metrics": lambda path: reports.write_metrics(read_json(SETTINGS)["services"], path),
 }
 
 

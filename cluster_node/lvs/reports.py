@@ -3,6 +3,7 @@
 import json
 from collections.abc import Iterator, Sequence
 
+from cluster_node.base.metrics import Sample, write_samples
 from cluster_node.lvs import connections, table
 from cluster_node.lvs.table import Row, Table
 
@@ -35,25 +36,20 @@ def parts(services: Sequence[Row]) -> str:
     )
 
 
-def samples(found: Table, services: Sequence[Row]) -> Iterator[tuple[str, str, int]]:
-    """Yield the name, the labels and the value of each sample."""
+def samples(found: Table, services: Sequence[Row]) -> Iterator[Sample]:
+    """Yield the director's metrics."""
     for backend, servers in table.server_states(found, services).items():
         for name, row in servers.items():
-            yield "backend_server_up", f'proxy="{backend}",server="{name}"', int(row["up"])
-            yield "lvs_server_connections", f'proxy="{backend}",server="{name}"', row["connections"]
+            yield "backend_server_up", {"proxy": backend, "server": name}, row["up"]
+            yield "lvs_server_connections", {"proxy": backend, "server": name}, row["connections"]
     for address in dict.fromkeys(service["address"] for service in services):
         own = [service for service in services if service["address"] == address]
         rows = [row for service in own for row in table.servers_of(found, service).values()]
-        yield "lvs_connections", f'address="{address}",state="active"', sum(row.active for row in rows)
-        yield "lvs_connections", f'address="{address}",state="inactive"', sum(row.inactive for row in rows)
-    yield "lvs_synchronising", "", int(connections.is_synchronising())
+        yield "lvs_connections", {"address": address, "state": "active"}, sum(row.active for row in rows)
+        yield "lvs_connections", {"address": address, "state": "inactive"}, sum(row.inactive for row in rows)
+    yield "lvs_synchronising", {}, connections.is_synchronising()
 
 
-def metrics(services: Sequence[Row]) -> str:
-    """Return the metrics in Prometheus's text format."""
-    rows = list(samples(table.read(), services))
-    return "".join(
-        f"# HELP cluster_{name} {text}\n# TYPE cluster_{name} gauge\n"
-        + "".join(f"cluster_{name}{{{labels}}} {value}\n" for own, labels, value in rows if own == name)
-        for name, text in HELP.items()
-    )
+def write_metrics(services: Sequence[Row], path: str) -> None:
+    """Write the file for the node exporter."""
+    write_samples(path, "cluster", samples(table.read(), services), HELP)

@@ -6,7 +6,7 @@ Usage: memcached-reporter FILE
 import sys
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.files import write_atomically
+from cluster_node.base.metrics import write_samples
 from cluster_node.memcached.client import session
 from cluster_node.memcached.settings import Settings, read_settings
 
@@ -23,7 +23,10 @@ METRICS = {  # maps each metric to its statistic (protocol.txt, "General-purpose
 def main() -> None:
     """Write the metrics once."""
     settings = read_settings()
-    write_atomically(sys.argv[1], format_metrics(settings.cache, read_statistics(settings)), durable=False)
+    stats = read_statistics(settings)
+    values = {"up": bool(stats)} | {name: stats.get(key) for name, key in METRICS.items()}
+    samples = ((name, {"cache": settings.cache}, value) for name, value in values.items())
+    write_samples(sys.argv[1], "cluster_memcached", samples)
 
 
 def read_statistics(settings: Settings) -> dict[str, str]:
@@ -33,9 +36,3 @@ def read_statistics(settings: Settings) -> dict[str, str]:
             return client.statistics()
     except (OSError, RefusedError):
         return {}
-
-
-def format_metrics(cache: str, stats: dict[str, str]) -> str:
-    """Return the metrics in the Prometheus text format."""
-    rows = {"up": int(bool(stats))} | {name: stats[key] for name, key in METRICS.items() if key in stats}
-    return "".join(f'cluster_memcached_{name}{{cache="{cache}"}} {value}\n' for name, value in rows.items())

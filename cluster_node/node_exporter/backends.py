@@ -4,12 +4,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from cluster_node.base import haproxy
-from cluster_node.node_exporter.metrics import Row
+from cluster_node.base.metrics import Sample
 
 CHECK_TIMEOUT, THREADS = 2, 8
 
 
-def reachability_rows(servers: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
+def reachability_rows(servers: Sequence[Mapping[str, Any]]) -> Iterator[Sample]:
     """Yield whether each server is reachable. This is for nginx, which does no health checks itself."""
     import concurrent.futures  # imported only when needed, because the import is slow
 
@@ -35,7 +35,7 @@ def is_up(server: Mapping[str, Any]) -> bool:
         connection.close()
 
 
-def active_server_rows(backends: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
+def active_server_rows(backends: Sequence[Mapping[str, Any]]) -> Iterator[Sample]:
     """Yield the active server of each backend that uses only one server at a time.
 
     The active server is the only entry of the backend's stick table (HAProxy's management guide, 9.3, "show

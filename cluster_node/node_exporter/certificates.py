@@ -5,9 +5,9 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from cluster_node.base.files import write_atomically
+from cluster_node.base.metrics import Sample, write_samples
 from cluster_node.base.validity import validity_periods
-from cluster_node.node_exporter.metrics import Row, format_metrics, is_current
+from cluster_node.node_exporter.metrics import HELP, is_current
 
 INTERVAL = 300  # time between refreshes; a changed certificate is read immediately
 TIMEOUT = 5  # time limit for reading the certificates
@@ -29,10 +29,10 @@ def update(folder: str, path: str, in_use: Sequence[str] = ()) -> None:
         return
     metrics = list(rows(paths)) if paths else []
     if metrics or not paths:  # if reading timed out, keep the old metrics
-        write_atomically(path, format_metrics(metrics), durable=False)
+        write_samples(path, "cluster", metrics, HELP)
 
 
-def rows(paths: Sequence[str]) -> Iterator[Row]:
+def rows(paths: Sequence[str]) -> Iterator[Sample]:
     """Yield the start and the end of each certificate's validity period, and the end of its last successor's."""
     for path, (not_before, not_after) in validity_periods(paths, TIMEOUT).items():
         name = os.path.basename(os.path.dirname(path))

@@ -4,13 +4,13 @@ import socket
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from cluster_node.base.metrics import Sample
 from cluster_node.mysql.group import ONLINE, has_majority
-from cluster_node.node_exporter.metrics import Row
 
 TIMEOUT = 5
 
 
-def rows(databases: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
+def rows(databases: Sequence[Mapping[str, Any]]) -> Iterator[Sample]:
     """Yield the metrics of each database on this node."""
     for database in databases:
         labels = {"database": database["name"]}

@@ -14,14 +14,15 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from cluster_node.base.files import read_json, write_atomically
+from cluster_node.base.metrics import Sample, metric_lines
 from cluster_node.node_exporter import backends, certificates, databases, managed_files, runs, system
-from cluster_node.node_exporter.metrics import Row, format_metrics
+from cluster_node.node_exporter.metrics import HELP
 
 MAX_RUN_SECONDS = 15
 # The files that `cluster` manages are checked for changes only at every fourth check, because reading them takes
 # as much time as the rest of a check.
 FILE_CHECK_EVERY = 4
-COLLECTORS: Mapping[str, Callable[[Any], Iterable[Row]]] = {
+COLLECTORS: Mapping[str, Callable[[Any], Iterable[Sample]]] = {
     "units": system.unit_rows,
     "clock": system.clock_rows,
     "virtual_ips": system.virtual_ip_rows,
@@ -52,7 +53,11 @@ def check(settings: Mapping[str, Any]) -> None:
     if settings["files"]:
         textfiles.append(f"{settings['file']}.files")
         managed_files.update(settings["files"], textfiles[-1], FILE_CHECK_EVERY * settings["seconds"])
-    write_atomically(settings["file"], "".join([format_metrics(rows), *read_textfiles(textfiles)]), durable=False)
+    write_atomically(
+        settings["file"],
+        "".join([*metric_lines("cluster", rows, HELP), *read_textfiles(textfiles)]),
+        durable=False,
+    )
 
 
 def read_textfiles(paths: Iterable[str]) -> Iterator[str]:

@@ -3,8 +3,9 @@
 import os
 from collections.abc import Iterator
 
-from cluster_node.base.files import read_json, write_atomically
-from cluster_node.node_exporter.metrics import Row, format_metrics, is_current
+from cluster_node.base.files import read_json
+from cluster_node.base.metrics import Sample, write_samples
+from cluster_node.node_exporter.metrics import HELP, is_current
 
 EXCLUSIVE_DIRS = ("/etc/", "/usr/local/")  # no other program changes the managed files in these directories
 MAX_LISTED = 20  # at most this many changed files get a metric with their path
@@ -20,7 +21,7 @@ def update(digests_file: str, path: str, max_age: float) -> None:
     """
     recorded_at = os.stat(digests_file).st_mtime if os.path.exists(digests_file) else 0
     if not is_current(path, max_age, recorded_at) or lists_changed_files(path):
-        write_atomically(path, format_metrics(rows(digests_file)), durable=False)
+        write_samples(path, "cluster", rows(digests_file), HELP)
 
 
 def lists_changed_files(path: str) -> bool:
@@ -29,7 +30,7 @@ def lists_changed_files(path: str) -> bool:
         return "cluster_file_changed{" in file.read()
 
 
-def rows(digests_file: str) -> Iterator[Row]:
+def rows(digests_file: str) -> Iterator[Sample]:
     """Yield the number of changed files, and a metric for each of the first MAX_LISTED of them.
 
     A file does not count as changed if a container engine has replaced it with a mount. A missing file does not

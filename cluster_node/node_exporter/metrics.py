@@ -1,11 +1,7 @@
-"""Format metrics in the Prometheus text format, with a help text for each metric."""
+"""The help texts of the metrics that the role itself collects, and the age of their files."""
 
-import json
 import os
 import time
-from collections.abc import Iterable, Mapping
-
-Row = tuple[str, Mapping[str, str], object]  # a metric's name without `cluster_`, its labels and its value
 
 HELP = {
     "unit_active": "Whether a systemd unit is active.",
@@ -32,18 +28,6 @@ HELP = {
     "database_lag_seconds": "Replication lag of a replica.",
     "database_acknowledging_replicas": "Number of replicas that acknowledge the writes of a primary.",
 }
-
-
-def format_metrics(rows: Iterable[Row]) -> str:
-    """Return metrics in the text format, grouped by name."""
-    by_name: dict[str, list[str]] = {}
-    for name, labels, value in rows:
-        label_text = ",".join(f"{key}={json.dumps(label, ensure_ascii=False)}" for key, label in labels.items())
-        by_name.setdefault(name, []).append(f"cluster_{name}{{{label_text}}} {value}")
-    lines = []
-    for name, samples in by_name.items():
-        lines += [f"# HELP cluster_{name} {HELP[name]}", f"# TYPE cluster_{name} gauge", *samples]
-    return "".join(f"{line}\n" for line in lines)
 
 
 def is_current(path: str, max_age: float, changed_at: float) -> bool:

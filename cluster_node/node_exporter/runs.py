@@ -7,10 +7,10 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from cluster_node.base.files import read_json
-from cluster_node.node_exporter.metrics import Row
+from cluster_node.base.metrics import Sample
 
 
-def rows(path: str) -> list[Row]:
+def rows(path: str) -> list[Sample]:
     """Return the metrics of all stored runs, or [] if the file is missing or has an unknown format."""
     try:
         return [row for run in read_json(path) for row in run_rows(run)]
@@ -18,7 +18,7 @@ def rows(path: str) -> list[Row]:
         return []
 
 
-def run_rows(run: Mapping[str, Any]) -> Iterator[Row]:
+def run_rows(run: Mapping[str, Any]) -> Iterator[Sample]:
     """Yield the metrics of a run. Drop unprintable characters, which would make the whole file invalid."""
     import datetime  # imported only when needed, because the import is slow
 

@@ -5,12 +5,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from cluster_node.base.commands import command_output
-from cluster_node.node_exporter.metrics import Row
+from cluster_node.base.metrics import Sample
 
 TIMEOUT = 5  # time limit for each command
 
 
-def unit_rows(expected: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
+def unit_rows(expected: Sequence[Mapping[str, Any]]) -> Iterator[Sample]:
     """Yield whether each expected unit is active, and a row for every failed unit on the node.
 
     The function asks systemctl for all units, because that is faster than asking for a few units by name.
@@ -24,7 +24,7 @@ def unit_rows(expected: Sequence[Mapping[str, Any]]) -> Iterator[Row]:
         yield "unit_failed", {"unit": name}, 1
 
 
-def clock_rows(_: bool) -> Iterator[Row]:
+def clock_rows(_: bool) -> Iterator[Sample]:
     """Yield the state of the clock (chronyc(1), `tracking`).
 
     If chronyd does not respond, the clock counts as not synchronised.
@@ -37,7 +37,7 @@ def clock_rows(_: bool) -> Iterator[Row]:
         yield "clock_stratum", {}, row[2]
 
 
-def virtual_ip_rows(addresses: Sequence[str]) -> Iterator[Row]:
+def virtual_ip_rows(addresses: Sequence[str]) -> Iterator[Sample]:
     """For each address, yield whether it is currently assigned to this node."""
     try:
         links = json.loads(command_output("ip", "-j", "addr", "show", seconds=TIMEOUT) or "[]")

@@ -17,7 +17,8 @@ from functools import partial
 from typing import Any
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.files import read_json, write_atomically
+from cluster_node.base.files import read_json
+from cluster_node.base.metrics import Sample, write_samples
 from cluster_node.base.steps import run_step
 from cluster_node.base.waiting import wait_for
 from cluster_node.opensearch import indexes
@@ -51,18 +52,18 @@ def status(_: Settings) -> dict[str, Any]:
     return state
 
 
-def metric_lines(state: dict[str, Any]) -> Iterator[str]:
-    """Yield a state as samples for Prometheus, without their common prefix."""
-    yield f"member {int(state['state'] == 'member')}"
+def samples(state: dict[str, Any]) -> Iterator[Sample]:
+    """Yield a state as metrics."""
+    yield "member", {}, state["state"] == "member"
     if state["state"] == "member":
-        yield f"complete {int(state['health'] != 'red')}"
-        yield from (f"{name} {state[name]}" for name in ("missing_copies", "records", "bytes"))
+        yield "complete", {}, state["health"] != "red"
+        yield from ((name, {}, state[name]) for name in ("missing_copies", "records", "bytes"))
 
 
 def upkeep(settings: Settings, path: str) -> None:
     """Write the file for the node exporter. The manager also deletes old indexes."""
     state = status(settings)
-    write_atomically(path, "".join(f"cluster_opensearch_{line}\n" for line in metric_lines(state)), durable=False)
+    write_samples(path, "cluster_opensearch", samples(state))
     if state.get("manager") == settings["node"]:
         indexes.expire(settings)
 

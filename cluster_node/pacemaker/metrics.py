@@ -1,12 +1,9 @@
 """Write Pacemaker's state as metrics. The packaged exporter would not tell whether fencing has failed."""
 
-import json
 from collections.abc import Iterator
 
-from cluster_node.base.files import write_atomically
+from cluster_node.base.metrics import Sample, write_samples
 from cluster_node.pacemaker.state import Row, unfenced_nodes
-
-Sample = tuple[str, dict[str, str], int]
 
 
 def samples(state: Row, own_name: str) -> Iterator[Sample]:
@@ -26,17 +23,11 @@ def samples(state: Row, own_name: str) -> Iterator[Sample]:
             )
     if state.get("quorum"):
         for node, reason in unfenced_nodes(state).items():
-            yield "fencing_failed", {"node": node, "reason": reason}, 1
+            yield "fencing_failed", {"node": node, "reason": " ".join(reason.split())}, 1
         for name, node in {(row["resource"], row["node"]) for row in state["failures"] if row["barred"]}:
             yield "resource_barred", {"resource": name, "node": node}, 1
 
 
 def write(path: str, state: Row, own_name: str) -> None:
-    """Write the metrics in Prometheus's text format."""
-    lines = []
-    for name, labels, value in samples(state, own_name):
-        pairs = ",".join(
-            f"{key}={json.dumps(' '.join(text.split()), ensure_ascii=False)}" for key, text in labels.items()
-        )
-        lines.append(f"cluster_pacemaker_{name}{{{pairs}}} {int(value)}\n")
-    write_atomically(path, "".join(sorted(lines)), durable=False)
+    """Write the file for the node exporter."""
+    write_samples(path, "cluster_pacemaker", samples(state, own_name))

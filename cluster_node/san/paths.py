@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from cluster_node.base.commands import command_output
-from cluster_node.base.files import write_atomically
+from cluster_node.base.metrics import write_samples
 
 Settings = dict[str, Any]  # the content of /etc/cluster/san.json
 SYSFS = Path("/sys")
@@ -38,9 +38,9 @@ def working_paths(settings: Settings) -> dict[str, list[str]]:
 
 def write_metrics(settings: Settings, path: str) -> None:
     """Write the state of each path for the node exporter."""
-    lines = [
-        f'cluster_san_path_up{{lun="{name}",portal="{portal}"}} {int(portal in working)}\n'
+    samples = (
+        ("path_up", {"lun": name, "portal": portal}, portal in working)
         for name, working in working_paths(settings).items()
         for portal in settings["portals"]
-    ]
-    write_atomically(path, "".join(lines), durable=False)
+    )
+    write_samples(path, "cluster_san", samples)

@@ -14,7 +14,8 @@ import time
 from collections.abc import Callable, Mapping
 
 from cluster_node.base.commands import command_output, systemctl
-from cluster_node.base.files import read_json, write_atomically
+from cluster_node.base.files import read_json
+from cluster_node.base.metrics import write_samples
 from cluster_node.base.steps import run_step
 from cluster_node.share_mounts import cephfs
 from cluster_node.share_mounts.mount_points import mount_sources
@@ -61,8 +62,7 @@ def maintain_mounts(dead_units: set[str]) -> None:
         if not is_mounted(row["path"]):
             mount(row["path"], row["unit"], dead_units)
         mounted[share] = int(is_mounted(row["path"]))
-    text = "".join(f'cluster_share_mounted{{share="{share}"}} {value}\n' for share, value in mounted.items())
-    write_atomically(METRICS, text, durable=False)
+    write_samples(METRICS, "cluster_share", (("mounted", {"share": it}, value) for it, value in mounted.items()))
 
 
 def is_mounted(path: str) -> bool:

@@ -6,11 +6,13 @@ them: the confirmation that this node's site is active, and the report of this n
 
 import json
 import os
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import asdict
 
 from cluster_node.base.files import read_json, write_atomically
 from cluster_node.base.locks import hold_lock
+from cluster_node.base.metrics import Sample, write_samples
 from cluster_node.base.site_permit import RUN_DIR
 from cluster_node.sites.record import Record
 from cluster_node.sites.state import NodeState
@@ -85,16 +87,13 @@ def write_report(pair: str, kind: str, record: Record, state: NodeState | None) 
     report = {"record": asdict(record), "state": asdict(state) if state else None}
     write_atomically(report_file(pair), json.dumps(report), 0o600, durable=False)
     if state:
-        write_atomically(f"{RUN_DIR}/{pair}.prom", format_metrics(pair, kind, state), durable=False)
+        write_samples(f"{RUN_DIR}/{pair}.prom", METRIC_PREFIXES[kind], samples(pair, kind, state))
 
 
-def format_metrics(pair: str, kind: str, state: NodeState) -> str:
-    """Return a state in Prometheus's text format. The role `node_exporter` exports this text."""
-    prefix, labels = METRIC_PREFIXES[kind], f'{{{kind}="{pair}",group="{state.site}"}}'
-    values = {
-        "writable": int(state.writable),
-        "following": int(state.follows),
-        "delay_seconds": state.delay,
-        "backlog_transactions": state.backlog,
-    }
-    return "".join(f"{prefix}_{name}{labels} {value}\n" for name, value in values.items() if value is not None)
+def samples(pair: str, kind: str, state: NodeState) -> Iterator[Sample]:
+    """Yield a state as metrics."""
+    labels = {kind: pair, "group": state.site}
+    yield "writable", labels, int(state.writable)
+    yield "following", labels, int(state.follows)
+    yield "delay_seconds", labels, state.delay
+    yield "backlog_transactions", labels, state.backlog

@@ -8,7 +8,8 @@ from functools import partial
 
 from cluster_node.base.commands import command_output
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.files import read_json, write_atomically
+from cluster_node.base.files import read_json
+from cluster_node.base.metrics import Sample, write_samples
 from cluster_node.slurm import gpus
 from cluster_node.slurm.tools import (
     HARDWARE,
@@ -95,27 +96,24 @@ def describe(settings: Row) -> Row:
     return row
 
 
-def samples(node: str, row: Row) -> Iterator[tuple[str, int]]:
+def samples(node: str, row: Row) -> Iterator[Sample]:
     """Yield the metrics of this node."""
     if "controller" in row:
-        yield "controller_up", row["controller"]
-        yield "controller_active", "nodes" in row and row["active"] == node
-        yield "accepts_jobs", "nodes" in row
-        yield "accounting_up", row.get("accounting", False)
-    yield from ((f'jobs{{state="{state}"}}', number) for state, number in row.get("jobs", {}).items())
+        yield "controller_up", {}, row["controller"]
+        yield "controller_active", {}, "nodes" in row and row["active"] == node
+        yield "accepts_jobs", {}, "nodes" in row
+        yield "accounting_up", {}, row.get("accounting", False)
+    yield from (("jobs", {"state": state}, number) for state, number in row.get("jobs", {}).items())
     for name, state in row.get("nodes", {}).items():
         works, is_planned = state["state"] in WORKING, state["reason"] in (OPERATOR_REASON, REBOOT_REASON)
-        yield f'node_takes_jobs{{node="{name}"}}', works
-        yield f'node_faulty{{node="{name}"}}', not works and not is_planned
+        yield "node_takes_jobs", {"node": name}, works
+        yield "node_faulty", {"node": name}, not works and not is_planned
     for gpu in row.get("gpus", ()):
-        yield f'gpu_well{{gpu="{gpu["index"]}"}}', not gpu["fault"]
+        yield "gpu_well", {"gpu": gpu["index"]}, not gpu["fault"]
         if gpu["used_mib"] is not None:
-            yield f'gpu_used_bytes{{gpu="{gpu["index"]}"}}', gpu["used_mib"] << 20
+            yield "gpu_used_bytes", {"gpu": gpu["index"]}, gpu["used_mib"] << 20
 
 
 def write_metrics(settings: Row) -> None:
     """Write the file for the node exporter."""
-    rows = samples(settings["node"], describe(settings))
-    write_atomically(
-        METRICS_FILE, "".join(f"{METRIC}_{name} {int(value)}\n" for name, value in rows), durable=False
-    )
+    write_samples(METRICS_FILE, METRIC, samples(settings["node"], describe(settings)))

@@ -16,7 +16,8 @@ from pathlib import Path
 from typing import Any
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.files import read_json, write_atomically
+from cluster_node.base.files import read_json
+from cluster_node.base.metrics import Sample, write_samples
 from cluster_node.base.steps import run_step
 from cluster_node.base.waiting import wait_for
 from cluster_node.spark.pages import SETTINGS, Settings, active_page, read_page
@@ -52,23 +53,22 @@ def describe_master(page: dict[str, Any], addresses: dict[str, str]) -> dict[str
     }
 
 
-def metric_lines(state: dict[str, Any]) -> Iterator[str]:
-    """Yield a state as samples for Prometheus, without their common prefix."""
+def samples(state: dict[str, Any]) -> Iterator[Sample]:
+    """Yield a state as metrics."""
     for server in ("master", "history"):
         if server in state:
-            yield f'server_up{{server="{server}"}} {int(bool(state[server]))}'
+            yield "server_up", {"server": server}, bool(state[server])
     if "master" in state:
-        yield f"master_active {int(state['master'] == 'active')}"
+        yield "master_active", {}, state["master"] == "active"
     if "workers" in state:
-        yield from (f'worker_alive{{node="{node}"}} {int(it == "alive")}' for node, it in state["workers"].items())
-        yield from (f"{name} {state[name]}" for name in ("cores", "cores_used"))
-        yield from (f"applications_{name} {state[name]}" for name in ("running", "waiting"))
+        yield from (("worker_alive", {"node": node}, it == "alive") for node, it in state["workers"].items())
+        yield from ((name, {}, state[name]) for name in ("cores", "cores_used"))
+        yield from ((f"applications_{name}", {}, state[name]) for name in ("running", "waiting"))
 
 
 def write_metrics(settings: Settings, path: str) -> None:
     """Write the file for the node exporter."""
-    text = "".join(f"cluster_spark_{line}\n" for line in metric_lines(status(settings)))
-    write_atomically(path, text, durable=False)
+    write_samples(path, "cluster_spark", samples(status(settings)))
 
 
 def healthy(settings: Settings, server: str) -> None:

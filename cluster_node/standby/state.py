@@ -6,7 +6,7 @@ from typing import Any
 import pymysql
 
 from cluster_node.base.errors import RefusedError
-from cluster_node.base.files import write_atomically
+from cluster_node.base.metrics import write_samples
 from cluster_node.mariadb.replica import replica_status
 from cluster_node.standby.divergence import DIVERGED, has_diverged
 from cluster_node.standby.server import connect, position
@@ -78,9 +78,6 @@ def check_health(name: str) -> State:
 
 def write_metrics(copy: Mapping[str, Any], name: str) -> None:
     """Write the state of a copy for Prometheus. The role `node_exporter` exports this file."""
-    labels = f'{{database="{name}"}}'
-    lines = [f"cluster_standby_follows{labels} {int(is_replicating(copy))}"]
-    lines.append(f"cluster_standby_diverged{labels} {int(copy['diverged'])}")
-    if copy.get("lag") is not None:
-        lines.append(f"cluster_standby_lag_seconds{labels} {copy['lag']:g}")
-    write_atomically(database_path(name, "standby.prom"), "".join(f"{line}\n" for line in lines), 0o600)
+    values = {"follows": is_replicating(copy), "diverged": copy["diverged"], "lag_seconds": copy.get("lag")}
+    samples = ((key, {"database": name}, value) for key, value in values.items())
+    write_samples(database_path(name, "standby.prom"), "cluster_standby", samples)

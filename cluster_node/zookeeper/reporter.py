@@ -1,9 +1,9 @@
 """Write this member's metrics to a file that node_exporter reads. Usage: zookeeper-reporter FILE."""
 
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
-from cluster_node.base.files import write_atomically
+from cluster_node.base.metrics import Sample, write_samples
 from cluster_node.zookeeper.client import ZooKeeperError, read_statistics
 from cluster_node.zookeeper.server import settings_of_node
 
@@ -24,12 +24,13 @@ def main() -> None:
         stats = read_statistics(settings, settings["node"])
     except ZooKeeperError:
         stats = {}
-    text = format_metrics(settings["service"], settings["memory_megabytes"], stats)
-    write_atomically(sys.argv[1], text, durable=False)
+    write_samples(
+        sys.argv[1], "cluster_zookeeper", samples(settings["service"], settings["memory_megabytes"], stats)
+    )
 
 
-def format_metrics(service: str, memory_megabytes: int, stats: Mapping[str, str]) -> str:
-    """Return the metrics in the Prometheus text format. `memory_megabytes` is the server's heap size."""
+def samples(service: str, memory_megabytes: int, stats: Mapping[str, str]) -> Iterator[Sample]:
+    """Return the metrics. `memory_megabytes` is the server's heap size."""
     state = stats.get("zk_server_state")
     rows: dict[str, object] = {"majority": int(state is not None), "leader": int(state == "leader")}
     rows |= {name: stats[key] for name, key in METRICS.items() if key in stats}
@@ -37,4 +38,4 @@ def format_metrics(service: str, memory_megabytes: int, stats: Mapping[str, str]
         used = int(stats["zk_approximate_data_size"]) + KEY_BYTES * int(stats["zk_znode_count"])
         # Only half of the heap is meant for the data. The other half is needed for handling requests.
         rows["memory_share"] = round(used / (memory_megabytes * 2**20 / 2), 4)
-    return "".join(f'cluster_zookeeper_{name}{{service="{service}"}} {value}\n' for name, value in rows.items())
+    return ((name, {"service": service}, value) for name, value in rows.items())

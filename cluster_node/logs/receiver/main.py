@@ -19,19 +19,15 @@ Arguments:
 import signal
 import sys
 
-from cluster_node.base.files import write_atomically
+from cluster_node.base.metrics import write_samples
 from cluster_node.logs.receiver.retention import StoredLogs
 from cluster_node.logs.receiver.rsyslog import Rsyslog, receive
 
-METRICS = (  # name, type, help
-    (
-        "taken",
-        "gauge",
-        "Whether logs are accepted. The value is 0 with a full disk, an expired certificate or a closed port.",
-    ),
-    ("kept_bytes", "gauge", "Size of all stored logs."),
-    ("removed_bytes_total", "counter", "Bytes removed to stay below the size limit, since the receiver started."),
-)
+HELP = {
+    "taken": "Whether logs are accepted. It is 0 with a full disk, an expired certificate or a closed port.",
+    "kept_bytes": "Size of all stored logs.",
+    "removed_bytes_total": "Bytes removed to stay below the size limit, since the receiver started.",
+}
 
 
 def main() -> int:
@@ -43,18 +39,10 @@ def main() -> int:
     signal.signal(signal.SIGTERM, lambda *_: rsyslog.stopping.set())
 
     def report(accepted: bool) -> None:
-        write_atomically(metrics_path, metrics_text(int(accepted), stored.size, stored.removed_bytes))
+        values = {"taken": accepted, "kept_bytes": stored.size, "removed_bytes_total": stored.removed_bytes}
+        write_samples(metrics_path, "cluster_logs", ((name, {}, value) for name, value in values.items()), HELP)
 
     try:
         return receive(rsyslog, stored, int(reserved) << 20, report)
     finally:
         rsyslog.stop()
-
-
-def metrics_text(*values: int) -> str:
-    """Return the metrics in the Prometheus text format. The values are given in the order of METRICS."""
-    lines = []
-    for (name, kind, help_text), value in zip(METRICS, values, strict=True):
-        full_name = f"cluster_logs_{name}"
-        lines += [f"# HELP {full_name} {help_text}", f"# TYPE {full_name} {kind}", f"{full_name} {value}"]
-    return "".join(f"{line}\n" for line in lines)

@@ -15,6 +15,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from cluster_node.base.files import read_json, write_atomically
+from cluster_node.base.metrics import write_samples
 from cluster_node.logs.shipper import elasticsearch, loki
 from cluster_node.logs.shipper.endpoint import Endpoint
 from cluster_node.logs.shipper.filling import IndexShipper
@@ -26,17 +27,13 @@ from cluster_node.logs.shipper.stored_logs import StoredLogs
 REPORT_INTERVAL = 2.0
 STOP_TIMEOUT = 10  # seconds that a running request gets to finish after SIGTERM
 PROTOCOLS: Mapping[str, Protocol] = {"elasticsearch": elasticsearch, "loki": loki}
-METRICS = (  # each row has the metric's name, its key in the status, its type and its help text
-    (
-        "shipped_until_timestamp_seconds",
-        "until",
-        "gauge",
-        "All logs that were received before this time were sent.",
-    ),
-    ("shipped_records_total", "sent", "counter", "Records that the endpoint accepted or already had."),
-    ("refused_records_total", "refused", "counter", "Records that the endpoint will never accept."),
-    ("lost_bytes_total", "lost_bytes", "counter", "Bytes that the receiver removed before they were sent."),
-)
+METRICS = {  # by the metric's name: its key in the status, and its help text
+    "shipped_until_timestamp_seconds": ("until", "All logs that were received before this time were sent."),
+    "shipped_records_total": ("sent", "Records that the endpoint accepted or already had."),
+    "refused_records_total": ("refused", "Records that the endpoint will never accept."),
+    "lost_bytes_total": ("lost_bytes", "Bytes that the receiver removed before they were sent."),
+}
+HELP = {name: text for name, (_, text) in METRICS.items()}
 
 
 def main() -> int:
@@ -80,13 +77,7 @@ def write_status(folder: str, shippers: list[Shipper]) -> None:
     """Write the files for `cluster status` and Prometheus."""
     status = {shipper.name: shipper.progress.status() for shipper in shippers}
     write_atomically(os.path.join(folder, "status.json"), json.dumps(status))
-    write_atomically(os.path.join(folder, "logs.prom"), format_metrics(status))
-
-
-def format_metrics(status: Mapping[str, Mapping[str, object]]) -> str:
-    """Return the metrics in the Prometheus text format. `status` has the status of each endpoint, by name."""
-    lines = []
-    for name, key, kind, help_text in METRICS:
-        lines += [f"# HELP cluster_logs_{name} {help_text}", f"# TYPE cluster_logs_{name} {kind}"]
-        lines += [f'cluster_logs_{name}{{endpoint="{endpoint}"}} {row[key]}' for endpoint, row in status.items()]
-    return "".join(f"{line}\n" for line in lines)
+    samples = (
+        (name, {"endpoint": it}, row[key]) for name, (key, _) in METRICS.items() for it, row in status.items()
+    )
+    write_samples(os.path.join(folder, "logs.prom"), "cluster_logs", samples, HELP)

@@ -15,7 +15,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import ed25519
 from cryptography.hazmat.primitives.serialization import Encoding
 
-from cluster_node.logs.receiver import free_space, main, port, rsyslog
+from cluster_node.logs.receiver import free_space, port, rsyslog
 from cluster_node.logs.receiver.retention import StoredLogs
 
 MIB = 2**20
@@ -219,9 +219,3 @@ def test_rsyslog_reopens_its_files_after_an_early_rotation(monkeypatch: pytest.M
     monkeypatch.setattr(process, "reopen_files", lambda: notifications.append("closed"))
     rsyslog.receive(process, SimpleNamespace(clean_up=lambda: True, folders=[]), 0, print)
     assert notifications == ["closed"]
-
-
-def test_metrics_are_in_prometheus_format() -> None:
-    text = main.metrics_text(1, 2048, 0)
-    assert "# TYPE cluster_logs_taken gauge\ncluster_logs_taken 1\n" in text
-    assert text.endswith("cluster_logs_removed_bytes_total 0\n")

@@ -42,7 +42,7 @@ def test_a_server_that_the_kernel_lacks_is_down() -> None:
         "web3": {"up": False, "drained": False, "connections": 0},
     }
     samples = list(reports.samples(table.parse(TABLE), [service(3, 0)]))
-    assert ("lvs_connections", 'address="10.0.0.100",state="active"', 8) in samples
+    assert ("lvs_connections", {"address": "10.0.0.100", "state": "active"}, 8) in samples
 
 
 def test_manual_changes_are_named_and_foreign_services_are_not() -> None:

@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
+from cluster_node.base.metrics import Sample
 from cluster_node.node_exporter import backends, certificates, databases, managed_files, metrics, runs, system
-from cluster_node.node_exporter.metrics import Row
 
 
-def collect_rows(name: str, argument: object, monkeypatch: pytest.MonkeyPatch, output: str) -> list[Row]:
+def collect_rows(name: str, argument: object, monkeypatch: pytest.MonkeyPatch, output: str) -> list[Sample]:
     monkeypatch.setattr(system, "command_output", lambda *_, **__: output)
     return list(getattr(system, name)(argument))
 
@@ -182,24 +182,7 @@ def test_an_invalid_response_is_ignored(output: bytes) -> None:
         ) == (0, {})
 
 
-def test_metrics_are_grouped_by_name() -> None:
-    samples = [
-        ("virtual_ip_held", {"address": "a"}, 1),
-        ("clock_stratum", {}, 3),
-        ("virtual_ip_held", {"address": "b"}, 0),
-    ]
-    assert metrics.format_metrics(samples).splitlines() == [
-        "# HELP cluster_virtual_ip_held Whether the node holds a virtual IP.",
-        "# TYPE cluster_virtual_ip_held gauge",
-        'cluster_virtual_ip_held{address="a"} 1',
-        'cluster_virtual_ip_held{address="b"} 0',
-        "# HELP cluster_clock_stratum NTP stratum: 1 at a reference clock, 1 more for each server in between.",
-        "# TYPE cluster_clock_stratum gauge",
-        "cluster_clock_stratum{} 3",
-    ]
-
-
-def metrics_of_files(record: Path, files: dict[Path, bytes], digests: dict[Path, bytes]) -> list[Row]:
+def metrics_of_files(record: Path, files: dict[Path, bytes], digests: dict[Path, bytes]) -> list[Sample]:
     """Write `files` and return their metrics. `digests` has the contents that `cluster` last wrote to them."""
     for path, content in files.items():
         path.write_bytes(content)
@@ -253,7 +236,7 @@ def test_a_file_that_was_read_during_a_run_is_checked_again_at_once(tmp_path, mo
         record.write_text(json.dumps({str(managed): digest}))
         os.utime(record, (1000, 1000))  # the run ended before the first check wrote its result
         managed_files.update(str(record), str(output), 60)
-        assert f"cluster_files_changed{{}} {changed}" in output.read_text()
+        assert f"cluster_files_changed {changed}" in output.read_text()
 
 
 def test_certificates_are_read_after_a_change_and_periodically(
@@ -308,8 +291,3 @@ def test_certificates_that_are_no_longer_listed_are_not_reported(
         certificates.update(str(tmp_path / "all"), str(file), listed)
         reported[len(listed)] = "edge-secure" in file.read_text(), "monitoring" in file.read_text()
     assert reported == {0: (True, True), 1: (False, True)}
-
-
-def test_quotes_in_labels_are_escaped() -> None:
-    text = metrics.format_metrics([("file_changed", {"path": '/etc/a"b\\c'}, 1)])
-    assert '{path="/etc/a\\"b\\\\c"} 1' in text

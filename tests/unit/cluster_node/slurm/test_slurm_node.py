@@ -128,8 +128,8 @@ def test_a_node_that_an_operator_has_drained_is_not_faulty():
         "a": {"state": "drained", "reason": OPERATOR_REASON},
         "b": {"state": "down", "reason": "Not responding"},
     }
-    values = dict(status.samples("ctl1", {"nodes": nodes}))
-    assert (values['node_faulty{node="a"}'], values['node_faulty{node="b"}']) == (False, True)
+    samples = status.samples("ctl1", {"nodes": nodes})
+    assert {labels["node"]: it for name, labels, it in samples if name == "node_faulty"} == {"a": False, "b": True}
 
 
 def test_a_name_or_an_id_that_is_taken_is_a_conflict():

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from cluster_node.zookeeper import snapshots
-from cluster_node.zookeeper.reporter import format_metrics
+from cluster_node.zookeeper.reporter import samples
 
 
 def test_the_last_two_snapshots_and_their_logs_are_needed() -> None:
@@ -52,7 +52,7 @@ def test_a_restored_member_gets_an_epoch_above_all_known_ones(
 
 def test_metrics_show_leadership_memory_use_and_majority() -> None:
     stats = {"zk_server_state": "leader", "zk_znode_count": "10", "zk_approximate_data_size": str(63 * 2**20)}
-    lines = format_metrics("flags", 256, stats).splitlines()
-    assert 'cluster_zookeeper_leader{service="flags"} 1' in lines
-    assert 'cluster_zookeeper_memory_share{service="flags"} 0.4922' in lines
-    assert format_metrics("flags", 256, {}).splitlines()[0] == 'cluster_zookeeper_majority{service="flags"} 0'
+    found, labels = list(samples("flags", 256, stats)), {"service": "flags"}
+    assert ("leader", labels, 1) in found
+    assert ("memory_share", labels, 0.4922) in found
+    assert next(samples("flags", 256, {})) == ("majority", labels, 0)

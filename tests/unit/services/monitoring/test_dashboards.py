@@ -19,6 +19,7 @@ from cluster_cli.services.monitoring import alerts, health
 from cluster_cli.services.monitoring.dashboards import grafana_json
 from cluster_cli.services.monitoring.dashboards.nodes import NODES
 from cluster_cli.topology.model import Topology
+from cluster_node.backup import results as backup
 from cluster_node.memcached import reporter as memcached
 from cluster_node.node_exporter.metrics import HELP
 from cluster_node.zookeeper import reporter as zookeeper
@@ -52,9 +53,7 @@ def known_metrics() -> set[str]:
     """Return all known metrics: of Debian's exporters, of the cluster's programs, and of recording rules."""
     names = set((HERE / "exporter_metrics.txt").read_text(encoding="utf-8").splitlines()[1:])
     names |= {f"cluster_{name}" for name in HELP}
-    source = "".join(path.read_text(encoding="utf-8") for path in (ROOT / "cluster_node/backup").glob("*.py"))
-    names |= {f"cluster_backup_{name}" for name in ("bytes", "stored_bytes", "duration_seconds") if name in source}
-    names |= set(re.findall(r"cluster_backup_[a-z_]+[a-z]", source))
+    names |= {f"cluster_backup_{name}" for name in backup.HELP}
     names |= {f"cluster_memcached_{name}" for name in ("up", *memcached.METRICS)}
     names |= {f"cluster_zookeeper_{name}" for name in ("majority", "leader", "memory_share", *zookeeper.METRICS)}
     names |= {f"cluster_share_{name}" for name in ("copy_up", "unhealed_files", "mounted", "site_delay_seconds")}
