@@ -1,6 +1,10 @@
-"""Assemble the programs of the package `cluster_node` into the files that roles install on nodes."""
+"""Assemble the programs of the package `cluster_node`: as files that roles install, or as a script to send.
+
+No other module reads their source.
+"""
 
 import ast
+import json
 import re
 from collections.abc import Iterator
 from functools import cache
@@ -104,17 +108,32 @@ def program_script(program: str) -> str:
     main_module, *other_modules = program_modules(program)
     if other_modules:
         return with_imports(f"from {main_module} import main\nraise SystemExit(main())")
-    return source_path(main_module).read_text(encoding="utf-8") + MAIN_CALL
+    return source_text(main_module) + MAIN_CALL
 
 
-def with_imports(source: str) -> str:
-    """Return the source of a script so that it includes the modules of `cluster_node` that it imports."""
+def sent_script(program: str, last_line: str = "") -> str:
+    """Return a script that runs a module as `__main__`, with its imports, and then a line in its namespace."""
+    source = source_text(f"{PACKAGE}.{program}")
+    return with_imports(source, f"\n{last_line}\n" * bool(last_line))
+
+
+def sent_call(program: str, function: str, argument: object) -> str:
+    """Return a script that calls a function of a module. The argument travels as JSON."""
+    return sent_script(program, f"import json; {function}(json.loads({json.dumps(argument)!r}))")
+
+
+def with_imports(source: str, end: str = "") -> str:
+    """Return a script that includes the modules of `cluster_node` that `source` imports. `end` imports none."""
+    prelude = import_prelude(source)
+    return f"{prelude}    exec({source + end!r}, globals())\n" if prelude else source + end
+
+
+@cache
+def import_prelude(source: str) -> str:
+    """Return the beginning of a block in which a script's imports work; empty if it imports nothing."""
     programs = [module.removeprefix(f"{PACKAGE}.") for module in imported_modules(source)]
-    if not programs:
-        return source
     sources = {name: text for program in programs for name, text in module_sources(program).items()}
-    importer = source_path(f"{PACKAGE}.base.embedded").read_text(encoding="utf-8")
-    return f"{importer}\n\nwith importable({sources!r}):\n    exec({source!r}, globals())\n"
+    return f"{source_text(f'{PACKAGE}.base.embedded')}\n\nwith importable({sources!r}):\n" if sources else ""
 
 
 def package_manager_script() -> str:
@@ -131,7 +150,7 @@ def firewalls_script() -> str:
 def module_sources(program: str) -> dict[str, str]:
     """Return the text of each module and package that a program needs, by name."""
     names = {name for module in program_modules(program) for name in (module, *parent_packages(module))}
-    return {name: source_path(name).read_text("utf-8") for name in sorted(names, key=source_path)}
+    return {name: source_text(name) for name in sorted(names, key=source_path)}
 
 
 def program_files(program: str) -> dict[str, str]:
@@ -150,9 +169,7 @@ def program_modules(program: str) -> tuple[str, ...]:
     names = [f"{PACKAGE}.{program}"]
     for name in names:  # the loop also visits modules that are appended here
         names += dict.fromkeys(
-            imported
-            for imported in imported_modules(source_path(name).read_text("utf-8"))
-            if imported not in names
+            imported for imported in imported_modules(source_text(name)) if imported not in names
         )
     return tuple(names)
 
@@ -180,6 +197,12 @@ def module_exists(module: str) -> bool:
     """Return whether a module or package with this name exists."""
     path = bundled_path(PACKAGE).parent.joinpath(*module.split("."))
     return path.is_dir() or path.with_suffix(".py").is_file()
+
+
+@cache
+def source_text(module: str) -> str:
+    """Return the source of a module or package."""
+    return source_path(module).read_text("utf-8")
 
 
 @cache

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from cluster_cli.base.node_programs import source_path
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.contract.holdings import Loss
 from cluster_cli.topology.model import Topology
 
@@ -26,8 +26,7 @@ class Precheck:
     """A program that runs on all nodes, and a function that decides from its output whether a run can begin.
 
     Attributes:
-        program: A module of `cluster_node`. Its function `main`
-            prints JSON.
+        program: A module of `cluster_node`. Its function `main` prints JSON.
         arguments: Returns the program's arguments for a node.
         check: Receives each node's output and the valid secrets. It raises ClusterError if the run would
             fail or lose data.
@@ -46,5 +45,4 @@ class Precheck:
 
     def request(self, topology: Topology, node: str) -> tuple[str, Sequence[str]]:
         """Return the program's source code, and its arguments for a node."""
-        text = source_path(f"cluster_node.{self.program}").read_text(encoding="utf-8")
-        return f"{text}\n\nmain()\n", self.arguments(topology, node)
+        return sent_script(self.program, "main()"), self.arguments(topology, node)

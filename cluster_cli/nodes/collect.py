@@ -3,16 +3,14 @@
 import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from pathlib import Path
 
+from cluster_cli.base.node_programs import sent_call
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
-from cluster_node.sent import collector
 
 COMMAND_SECONDS = 60
 UNREACHABLE_CODE = 255  # every command on an unreachable node gets this exit code, which SSH also uses
-SOURCE = Path(collector.__file__).read_text()
 
 
 @dataclass(frozen=True)
@@ -73,7 +71,7 @@ def build_script(commands: Mapping[str, Command], seconds: int) -> str:
         },
         "seconds": seconds,
     }
-    return f"{SOURCE}\nmain(json.loads({json.dumps(json.dumps(request))}))\n"
+    return sent_call("sent.collector", "main", request)
 
 
 def collect_all(

@@ -2,18 +2,17 @@
 
 import json
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
+from cluster_cli.base.node_programs import sent_call, sent_script
 from cluster_node.sent import identity
 
-SOURCE = Path(identity.__file__).read_text()
-READ_PROGRAM = f"{SOURCE}\nprint_identity()\n"
+READ_PROGRAM = sent_script("sent.identity", "print_identity()")
 
 
 def write_program(record: Mapping[str, Any]) -> str:
     """Return the program that stores a record."""
-    return f"{SOURCE}\nwrite_identity(json.loads({json.dumps(record)!r}))\n"
+    return sent_call("sent.identity", "write_identity", record)
 
 
 def parse_identity(output: str) -> Any:

@@ -11,11 +11,10 @@ import json
 import subprocess
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from pathlib import Path
 from tempfile import TemporaryFile
 from threading import Lock, Timer
-from types import ModuleType
 
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_node.sent import interpreter
@@ -24,7 +23,7 @@ from cluster_node.sent import interpreter
 RUN_STDIN = "import gc, sys; gc.set_threshold(100000); exec(sys.stdin.buffer.read()); gc.freeze()"
 PYTHON_COMMAND = f"python3 -I -c {ssh.shell_quote(RUN_STDIN)}"
 LOW_PRIORITY_COMMAND, NORMAL_PRIORITY_COMMAND = f"exec nice {PYTHON_COMMAND}", f"exec {PYTHON_COMMAND}"
-INTERPRETER_COMMAND = f"exec python3 -I -c {ssh.shell_quote(Path(interpreter.__file__).read_text())}"
+INTERPRETER_COMMAND = f"exec python3 -I -c {ssh.shell_quote(sent_script('sent.interpreter'))}"
 CLOSE_SECONDS = 2
 
 
@@ -100,16 +99,6 @@ class Session:
 # Sessions are keyed by control directory and node, like SSH's shared connections.
 _open_sessions: dict[tuple[str, str], Session] = {}
 _to_reopen: dict[tuple[str, str], Host] = {}
-
-
-def bundle_module(module: ModuleType, program: str) -> str:
-    """Prepend a module's source to a program, so that the program can import the module on a node."""
-    text = Path(str(module.__file__)).read_text()
-    return f"""import sys, types
-if {module.__name__!r} not in sys.modules:
-    sys.modules[{module.__name__!r}] = module = types.ModuleType({module.__name__!r})
-    exec({text!r}, module.__dict__)
-{program}"""
 
 
 def session_key(host: Host) -> tuple[str, str]:

@@ -1,5 +1,7 @@
 """Run other programs on the node."""
 
+from __future__ import annotations  # the inspection also runs on Python 3.9
+
 import subprocess
 from typing import Any
 

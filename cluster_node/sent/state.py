@@ -21,7 +21,6 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import sys
 import time
 from collections.abc import Iterable, Iterator
@@ -29,6 +28,7 @@ from pathlib import Path
 from stat import S_ISDIR
 from typing import Any
 
+from cluster_node.base.commands import command_output
 from cluster_node.base.systemd_bus import properties
 
 FOLDER = Path("/var/lib/cluster")
@@ -116,14 +116,6 @@ def read_document(path: Path) -> Row:
         return dict(json.loads(path.read_text(encoding="utf-8")))
     except (FileNotFoundError, ValueError):
         return {}
-
-
-def command_output(*args: str) -> str:
-    """Return the standard output of a program, or "" if it is not installed."""
-    try:
-        return subprocess.run(args, capture_output=True, text=True, errors="replace", check=False).stdout
-    except FileNotFoundError:
-        return ""
 
 
 def file_rows(trees: Iterable[str]) -> Iterator[object]:

@@ -32,4 +32,5 @@ heavy:
   - drill/kubernetes
   - drill/kubernetes_recovery
   - drill/machine_drills
+  - drill/rehearse
   - drill/spark

@@ -9,12 +9,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
 
+from cluster_cli.base.node_programs import with_imports
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.nodes.collect import Program
-from cluster_cli.nodes.sessions import bundle_module
-from cluster_node.base import systemd_bus
 
-SOURCE = bundle_module(systemd_bus, (Path(__file__).parent / "units_on_node.py").read_text())
+SOURCE = with_imports((Path(__file__).parent / "units_on_node.py").read_text())
 
 
 @dataclass(frozen=True)

@@ -11,16 +11,15 @@ from time import CLOCK_BOOTTIME, clock_gettime
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.base.node_programs import sent_call
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import identity, sessions, ssh
 from cluster_cli.nodes.lock.errors import lock_lost_error, lock_storage_error, lock_taken_error
-from cluster_node.sent import lock
 
 LEASE_SECONDS = 90  # a lock expires after this time unless its owner renews it
 RENEWAL_SECONDS = 20
 REPLY_SECONDS = 20  # generous, because a busy node responds slowly
 GRACE_SECONDS = 60  # how long the commands of an interrupted run can keep running before they are killed
-SOURCE = Path(lock.__file__).read_text()
 LEASE_FILE = "lease"  # this file in the run's directory tells the Ansible callback when the lock expires
 Reply = Mapping[str, Any]
 
@@ -57,7 +56,7 @@ class Lease:
         The first request of a run also asks for the node's identity, to save a round trip.
         """
         fields = {"run": self.run, "control": self.control, "owner": self.owner, "seconds": seconds}
-        program = f"{SOURCE}\nmain(json.loads({json.dumps(json.dumps({'action': action, **fields, **extra}))}))\n"
+        program = sent_call("sent.lock", "main", {"action": action, **fields, **extra})
         return identity.READ_PROGRAM + program if action in ("take", "look") else program
 
     def send(

@@ -11,13 +11,12 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.node_programs import source_path, with_imports
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes.collect import Program, collect_all
 from cluster_cli.operations.existing.inspection import probe_source
 from cluster_cli.topology.base import DEFAULT_USER
 
-PROGRAM_DIR = source_path("cluster_node.sent.adopt").parent
 KEY_TYPES = ("rsa", "ecdsa", "ecdsa_sk", "ed25519", "ed25519_sk", "xmss", "dsa")
 DEFAULT_KEYS = {f"~/.ssh/id_{kind}" for kind in KEY_TYPES}  # ssh tries these keys by default
 
@@ -64,10 +63,10 @@ def read_machines(destinations: Sequence[str], ssh_config: Path | None = None) -
         destination: resolve_ssh_config(destination, options) for destination in dict.fromkeys(destinations)
     }
     programs = {
-        "configuration": Program(with_imports((PROGRAM_DIR / "configuration.py").read_text())),
+        "configuration": Program(sent_script("sent.adopt.configuration")),
         "services": Program(probe_source("services")),
         "databases": Program(probe_source("databases")),
-        "replication": Program((PROGRAM_DIR / "database.py").read_text()),
+        "replication": Program(sent_script("sent.adopt.database")),
     }
     # Only this user can read the directory, and its path is short enough for ssh's control sockets.
     with TemporaryDirectory(prefix="adopt") as socket_dir:

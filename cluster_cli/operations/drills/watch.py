@@ -3,20 +3,17 @@
 import json
 from collections.abc import Iterator, Mapping
 from itertools import pairwise
-from pathlib import Path
 from typing import Any, NamedTuple
 
 from cluster_cli.base.haproxy import HEALTHY_STATES
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.contract.host import Host
-from cluster_cli.nodes import sessions
 from cluster_cli.nodes.feeds import Feeds, ssh_command
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.topology.by_node import database_of
 from cluster_cli.topology.databases import DOORBELL_PORT
-from cluster_node.base import haproxy
-from cluster_node.drill import state
 
-PROGRAM = sessions.bundle_module(haproxy, Path(state.__file__).read_text("utf-8") + "\n\nmain()\n")
+PROGRAM = sent_script("drill.state", "main()")
 WRITABLE = "accepts writes"
 
 

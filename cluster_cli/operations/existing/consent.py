@@ -6,13 +6,13 @@ from dataclasses import dataclass, field
 
 from cluster_cli.base.caller import ask_consent
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.node_programs import source_path
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.existing.replaced import ReplacedService
 from cluster_cli.render.workspace import Workspace
 
-PROGRAM = source_path("cluster_node.sent.existing.accept")
+PROGRAM = "sent.existing.accept"
 OPTION = "--replace-services"
 HEADING = "Services in use that `up` will replace, stop or block:"
 
@@ -111,7 +111,7 @@ def record_consent(workspace: Workspace, replaced: Sequence[ReplacedService]) ->
             "keys": [service.key for service in on_host],
             "makes_way": [service.stop_for_port for service in on_host if service.stop_for_port],
         }
-        return ssh.run(host, f"python3 -I - {ssh.shell_quote(json.dumps(document))}", stdin=PROGRAM.read_text())
+        return ssh.run(host, f"python3 -I - {ssh.shell_quote(json.dumps(document))}", stdin=sent_script(PROGRAM))
 
     for node, reply in ssh.on_all(hosts, write).items():
         if reply.rc != 0:

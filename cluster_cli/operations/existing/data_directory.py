@@ -5,10 +5,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from shlex import quote
 
-from cluster_cli.base.node_programs import source_path
+from cluster_cli.base.node_programs import sent_script
 
 DIRECTORY = "/var/lib/mysql"
-PROGRAM = source_path("cluster_node.sent.existing.databases")
+PROGRAM = "sent.existing.databases"
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ class DataDirectory:
 
 def report_command() -> str:
     """Return the shell command that prints what the data directory holds."""
-    return f"python3 -I -c {quote(PROGRAM.read_text())}"
+    return f"python3 -I -c {quote(sent_script(PROGRAM))}"
 
 
 def parse_report(text: str) -> DataDirectory:

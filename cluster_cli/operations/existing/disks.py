@@ -7,7 +7,7 @@ from typing import Any
 
 from cluster_cli.base.counts import format_size
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.node_programs import source_path
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.contract.disks import DiskUse
 from cluster_cli.contract.precheck import ValidSecrets
 from cluster_cli.nodes import ssh
@@ -52,7 +52,7 @@ def declared_disks(topology: Topology, stages: Collection[str] | None = None) ->
 
 def source() -> str:
     """Return the program that describes the disks in its arguments."""
-    return source_path("cluster_node.base.disks").read_text(encoding="utf-8")
+    return sent_script("base.disks")
 
 
 def devices_on(topology: Topology, node: str) -> list[str]:

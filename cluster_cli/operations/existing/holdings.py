@@ -13,7 +13,7 @@ from typing import Any
 from pydantic import TypeAdapter
 
 from cluster_cli.base.errors import ClusterError
-from cluster_cli.base.node_programs import source_path
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.contract.holdings import Holding, Loss, losses_between
 from cluster_cli.nodes import ssh
 from cluster_cli.render.workspace import Workspace
@@ -106,7 +106,7 @@ def renew_record(workspace: Workspace, record: Record, services: Collection[str]
         "digest": digest(holdings),
         "holdings": FORMAT.dump_python(holdings, mode="json"),
     }
-    program = source_path(f"cluster_node.sent.existing.{PROBE}").read_text(encoding="utf-8")
+    program = sent_script(f"sent.existing.{PROBE}")
     command, text = f"python3 -I -c {ssh.shell_quote(program)} write", json.dumps(document)
     replies = ssh.on_all(map(workspace.host, outdated), lambda host: ssh.run(host, command, stdin=text))
     if has_changed and replies and all(reply.rc for reply in replies.values()):

@@ -8,7 +8,7 @@ from typing import Any
 
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
-from cluster_cli.base.node_programs import source_path, with_imports
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.holdings import Loss
 from cluster_cli.contract.host import Host
@@ -40,7 +40,6 @@ from cluster_cli.services import SERVICES
 STAGE, TITLE = "existing", "Look for data and services in use"
 STATE = "state"
 PRECHECKS = {service.name: service.precheck for service in SERVICES if service.precheck}
-PROGRAM_DIR = source_path("cluster_node.sent.existing").parent
 TIMEOUT_SECONDS = 90
 RUN_ALL = """
 import contextlib, io, json, sys
@@ -216,7 +215,7 @@ def run_programs(host: Host, programs: Mapping[str, tuple[str, Sequence[str]]]) 
 @cache
 def probe_source(probe: str) -> str:
     """Return the source code of a probe, which is a program in cluster_node/sent/existing."""
-    return with_imports((PROGRAM_DIR / f"{probe}.py").read_text())
+    return sent_script(f"sent.existing.{probe}")
 
 
 def parse_probe_output(node: str, probe: str, outcomes: Mapping[str, Outcome]) -> Any:

@@ -5,11 +5,9 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
 
-from cluster_cli.base.node_programs import source_path
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.contract.host import Host
-from cluster_cli.nodes import sessions
 from cluster_cli.operations.existing.replaced import ReplacedService
-from cluster_node.ssh_trust import server
 
 STAGE = "ssh_trust"
 # The settings of roles/ssh_trust that can end a login.
@@ -80,7 +78,7 @@ class LostLogin(ReplacedService):
 @cache
 def source() -> str:
     """Return the source code of the probe."""
-    return sessions.bundle_module(server, (source_path("cluster_node.sent.existing.logins")).read_text())
+    return sent_script("sent.existing.logins")
 
 
 def request(host: Host) -> str:

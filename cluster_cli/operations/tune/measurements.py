@@ -3,10 +3,9 @@
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
-from pathlib import Path
-from types import ModuleType
 from typing import Any
 
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.nodes.collect import Program, collect_all
 from cluster_cli.nodes.monitoring import failure_reason
 from cluster_cli.operations.tune.metrics import Figures, read_figures
@@ -15,7 +14,6 @@ from cluster_cli.services.database.sql import CLIENT_COMMANDS
 from cluster_cli.services.web.service import log_files
 from cluster_cli.topology.by_node import database_of
 from cluster_cli.topology.model import Topology
-from cluster_node.sent import access_times, database_load
 
 WEB, DATABASE = "access log", "database"
 
@@ -72,13 +70,13 @@ class Measurements:
 def programs(topology: Topology, node: str, seconds: int) -> Iterator[tuple[str, Program]]:
     """Yield the programs that measure a node."""
 
-    def program(module: ModuleType, *arguments: str) -> Program:
-        return Program(Path(str(module.__file__)).read_text(encoding="utf-8"), arguments)
+    def program(module: str, *arguments: str) -> Program:
+        return Program(sent_script(f"sent.{module}"), arguments)
 
     for _, pattern in log_files(topology, node):
-        yield WEB, program(access_times, pattern.replace("*", "access"), str(seconds))
+        yield WEB, program("access_times", pattern.replace("*", "access"), str(seconds))
     if database := database_of(topology, node):
-        yield DATABASE, program(database_load, *CLIENT_COMMANDS[database[1].engine].split())
+        yield DATABASE, program("database_load", *CLIENT_COMMANDS[database[1].engine].split())
 
 
 def measure(workspace: Workspace, seconds: int) -> Measurements:

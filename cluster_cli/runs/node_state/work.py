@@ -3,10 +3,10 @@
 import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 from cluster_cli.base.events import StageEnded, StageStarted
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.contract.host import Host
 from cluster_cli.nodes import sessions, ssh
 from cluster_cli.render.cluster import cluster_of
@@ -28,10 +28,9 @@ from cluster_cli.runs.run import Run
 from cluster_cli.security.secrets.store import Secrets
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.platforms import platform_of
-from cluster_node.base import systemd_bus
 from cluster_node.sent import state as program
 
-SOURCE = sessions.bundle_module(systemd_bus, Path(program.__file__).read_text())
+SOURCE = sent_script("sent.state")
 WEB_ROOT = "/srv/www"  # the role `web` writes the web sites to this directory
 
 

@@ -14,10 +14,11 @@ import json
 import os
 import re
 import socket
-import subprocess
+from functools import partial
 from pathlib import Path
 
 from cluster_node import packages
+from cluster_node.base import commands
 
 MAX_BYTES = 1 << 20
 MAIN_FILES = {
@@ -32,14 +33,7 @@ INCLUDES = {
 }
 # The base directory for relative includes. Programs that are not listed use the directory of the including file.
 RELATIVE_TO = {"nginx": "/etc/nginx"}
-
-
-def command_output(*args: str) -> str:
-    """Return a command's standard output, or "" if the command cannot be started or times out."""
-    try:
-        return subprocess.run(args, capture_output=True, text=True, errors="replace", timeout=20).stdout
-    except (OSError, subprocess.TimeoutExpired):
-        return ""
+command_output = partial(commands.command_output, seconds=20)
 
 
 def included_files(program: str, folder: Path, pattern: str) -> "list[Path]":

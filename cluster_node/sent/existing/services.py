@@ -17,11 +17,12 @@ import json
 import os
 import re
 import shutil
-import subprocess
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from cluster_node import packages
+from cluster_node.base import commands
 
 STATE_DIR = "/var/lib/cluster"
 CONFIGS = {
@@ -48,6 +49,7 @@ SITES = {
 FIREWALLS = {"ufw": ("ufw", ("ip filter", "ip6 filter")), "firewalld": ("firewall-cmd", ("inet firewalld",))}
 PAGES_DIR = Path("/var/www/html")
 PACKAGED_PAGES = ("/usr/share/apache2/default-site/index.html", "/usr/share/nginx/html/index.html")
+command_output = partial(commands.command_output, seconds=20)
 
 
 def read_text(path: "str | Path") -> str:
@@ -56,15 +58,6 @@ def read_text(path: "str | Path") -> str:
         return Path(path).read_text(encoding="utf-8", errors="replace")
     except OSError:
         return ""
-
-
-def command_output(*args: str) -> str:
-    """Return the standard output of a program, or "" if the program cannot start or times out."""
-    try:
-        process = subprocess.run(args, capture_output=True, text=True, errors="replace", timeout=20, check=False)
-    except (OSError, subprocess.TimeoutExpired):
-        return ""
-    return process.stdout
 
 
 def managed_paths() -> set[str]:

@@ -8,11 +8,10 @@ import files
 import pytest
 import ssh_client
 
+from cluster_cli.base.node_programs import with_imports
 from cluster_cli.contract.turns import limits
 from cluster_cli.nodes.collect import Program
-from cluster_cli.nodes.sessions import bundle_module
 from cluster_cli.render.cluster import cluster_of
-from cluster_node.base import systemd_bus
 
 DAY = 86400
 SYSCTL_FILE = "/etc/sysctl.d/80-cluster-hardening.conf"
@@ -82,7 +81,7 @@ COLLECT = {
     "sysctl": Program(READ_SYSCTL),
     "set by others": Program(LIST_OVERRIDES),
     "systemd": lambda node: Program(
-        bundle_module(systemd_bus, READ_SYSTEMD.replace("UPDATES_UNIT", node.platform.names.updates_unit))
+        with_imports(READ_SYSTEMD.replace("UPDATES_UNIT", node.platform.names.updates_unit))
     ),
     "empty passwords": "awk -F: '$2 == \"\" {print $1}' /etc/shadow",
     "accounts": files.content("/etc/passwd"),

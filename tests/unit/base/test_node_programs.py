@@ -1,5 +1,6 @@
 """A program for the nodes is installed with all modules that it imports, and with no other modules."""
 
+import re
 import subprocess
 import sys
 from functools import cache
@@ -36,7 +37,8 @@ def package(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text)
     monkeypatch.setattr(node_programs, "bundled_path", lambda name: tmp_path / "checkout" / name)
-    for name in ("program_modules", "module_exists", "source_path"):  # use separate caches for this package
+    # This package gets caches of its own.
+    for name in ("program_modules", "module_exists", "source_path", "source_text", "import_prelude"):
         monkeypatch.setattr(node_programs, name, cache(getattr(node_programs, name).__wrapped__))
 
 
@@ -83,3 +85,9 @@ def test_a_script_leaves_no_modules_in_its_process() -> None:
 def test_the_error_names_a_missing_program() -> None:
     with pytest.raises(ClusterError, match=r"no program or module cluster_node\.logs\.other"):
         managed_files("logs.other", "/usr/local/lib/cluster/other")
+
+
+def test_only_this_module_reads_the_source_of_programs():
+    reads = re.compile(r"source_(path|text)\(|Path\((str\()?\w+\.__file__\)+\.read_text")
+    files = (path for path in (ROOT / "cluster_cli").rglob("*.py") if "collections" not in path.parts)
+    assert [path.name for path in files if reads.search(path.read_text())] == ["node_programs.py"]

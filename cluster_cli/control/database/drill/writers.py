@@ -5,19 +5,15 @@ In modes with one primary, two servers must never accept writes at the same time
 
 import json
 from collections.abc import Callable, Iterator, Sequence
-from pathlib import Path
 
+from cluster_cli.base.node_programs import sent_script
 from cluster_cli.contract.host import Host
 from cluster_cli.control.database.drill.overlaps import Sample, two_writer_seconds
 from cluster_cli.control.database.drill.schema import PROBE_TABLE, SCHEMA
 from cluster_cli.control.database.drill.writer_questions import GROUP_QUERY, PRIMARY_QUERIES
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.nodes import sessions
 from cluster_cli.nodes.feeds import Feeds, ssh_command
-from cluster_node.base import mysql
-from cluster_node.database import writable
 
-PROGRAM = sessions.bundle_module(mysql, Path(writable.__file__).read_text("utf-8") + "\n\nmain()\n")
 SOURCE_QUERIES = {"mariadb": "SHOW SLAVE STATUS", "mysql": "SHOW REPLICA STATUS"}
 Connect = Callable[[Host, Sequence[str]], Sequence[str]]
 
@@ -52,7 +48,7 @@ class WriterSampler(Feeds):
         self, live: LiveDatabase, table: str = f"{SCHEMA}.{PROBE_TABLE}", connect: Connect = ssh_command
     ) -> None:
         request = sampling_statements(live.database.mode, live.database.engine, table)
-        args = ["python3", "-I", "-c", PROGRAM, json.dumps(request)]
+        args = ["python3", "-I", "-c", sent_script("database.writable", "main()"), json.dumps(request)]
         super().__init__({node: connect(live.host(node), args) for node in live.nodes if request})
         self.name = live.name
         self.addresses = {node: live.address(node) for node in live.nodes} if request.get("source") else None
