@@ -4,9 +4,10 @@ import re
 from collections.abc import Iterator
 
 from cluster_cli.contract.service import Cluster
+from cluster_cli.contract.software import Software
 from cluster_cli.platforms import PLATFORMS
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.platforms import declared_platform, has_repository, platform_of
+from cluster_cli.topology.platforms import declared_platform, has_repository, platform_of, release_field
 from cluster_cli.topology.problems import FieldPath, Problem
 
 
@@ -46,6 +47,21 @@ def check_package_names(topology: Topology) -> Iterator[Problem]:
             if not re.fullmatch(platform.package_pattern, name):
                 message = f'"{name}" is not a package name on {platform.title}'
                 yield Problem(("system", "packages", index), message, "use small letters, digits and + . -")
+
+
+def check_software_is_supported(cluster: Cluster) -> Iterator[Problem]:
+    """Report each `release` for which a service's packages are not known. No repository makes up for that."""
+    topology = cluster.topology
+    for service in cluster.services:
+        unfit: dict[FieldPath, Software] = {}
+        for software in service.software(topology):
+            for node in (node for node in software.nodes if node in topology.nodes):
+                if not platform_of(topology, node).supports(software.packages):
+                    unfit.setdefault(release_field(topology, node), software)
+        for path, software in unfit.items():
+            suitable = [row for row in PLATFORMS.values() if row.is_tested and row.supports(software.packages)]
+            need = f"{software.title} needs {' or '.join(row.title for row in suitable)}"
+            yield Problem(path, f"{need}, which `{path[0]}` does not ask for", f"set it to {suitable[-1].release}")
 
 
 def check_software_is_packaged(cluster: Cluster) -> Iterator[Problem]:

@@ -73,6 +73,7 @@ BASE = Service(
     ),
     cluster_rules=(
         platform_rules.check_software_is_packaged,
+        platform_rules.check_software_is_supported,
         kernel_rules.check_kernels,
         bundle_rules.check_bundle,
     ),

@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.drills import MIN_VOTERS
+from cluster_cli.contract.software import Software
 from cluster_cli.services.ceph.secrets import NAME, SECTION
 from cluster_cli.topology.addresses import separate_addresses
 from cluster_cli.topology.ceph import Ceph, Gateway
 from cluster_cli.topology.ceph_nodes import all_nodes, cephfs_shares, failure_domain, osd_sites
 from cluster_cli.topology.disks import LAB_DISK, UNSTABLE_NAME
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.platforms import platform_of, release_field
 from cluster_cli.topology.problems import Problem, did_you_mean
 from cluster_node.ceph.tools import CHECK_ACCOUNT, CHECK_BUCKET
 
@@ -40,7 +40,6 @@ def rules(topology: Topology) -> Iterator[Problem]:
     yield from check_redundancy(topology, ceph)
     yield from check_disks(topology, ceph)
     yield from check_network(topology)
-    yield from check_systems(topology)
     yield from check_buckets(ceph.s3) if ceph.s3 else ()
     for who, rows in ceph.settings.items():
         for key in rows:
@@ -95,14 +94,6 @@ def check_network(topology: Topology) -> Iterator[Problem]:
         )
 
 
-def check_systems(topology: Topology) -> Iterator[Problem]:
-    """Report systems for which the packages of Ceph are not known."""
-    known = (node for node in all_nodes(topology) if node in topology.nodes)
-    unfit = (node for node in known if not platform_of(topology, node).supports(NAME))
-    for path in dict.fromkeys(release_field(topology, node) for node in unfit):
-        yield Problem(path, f"Ceph needs Debian 13, which `{path[0]}` does not ask for", "set it to trixie")
-
-
 def check_buckets(gateway: Gateway) -> Iterator[Problem]:
     """Report buckets with two owners, and the name of the account for checks."""
     owners = {CHECK_BUCKET: CHECK_ACCOUNT}
@@ -115,3 +106,8 @@ def check_buckets(gateway: Gateway) -> Iterator[Problem]:
                 message = f"the account {owners[bucket]} already has this bucket"
                 yield Problem((*path, "buckets", index), message, "use another name")
             owners.setdefault(bucket, name)
+
+
+def software(topology: Topology) -> Iterator[Software]:
+    """Yield the packages that some systems lack."""
+    yield Software((NAME,), tuple(all_nodes(topology)), NAME, "Ceph")

@@ -14,7 +14,7 @@ from cluster_cli.services.ceph.members import drills, members
 from cluster_cli.services.ceph.network import GATEWAY_NAME, frontends, listeners
 from cluster_cli.services.ceph.own_backups import check_own_backups
 from cluster_cli.services.ceph.precheck import PRECHECK
-from cluster_cli.services.ceph.rules import rules
+from cluster_cli.services.ceph.rules import rules, software
 from cluster_cli.services.ceph.secrets import FSID, NAME, SECRETS, SECTION
 from cluster_cli.services.ceph.status import STATUS
 from cluster_cli.services.ceph.stores import stores
@@ -110,6 +110,7 @@ CEPH = Service(
     on_node=on_node,
     role_rules=(check_own_backups,),
     rules=(rules, images.rules),
+    software=software,
     kernels=kernels,
     disks=disks,
     disk_claims=disk_claims,

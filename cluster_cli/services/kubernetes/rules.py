@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from ipaddress import IPv4Network
 from itertools import combinations
 
+from cluster_cli.contract.software import Software
 from cluster_cli.services.kubernetes import lab
 from cluster_cli.services.kubernetes.configuration import (
     KINDS,
@@ -18,7 +19,6 @@ from cluster_cli.services.kubernetes.network import NODE_PREFIX, SECTION, pod_su
 from cluster_cli.topology.addresses import cluster_addresses, cluster_subnet
 from cluster_cli.topology.kubernetes import Kubernetes
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.platforms import platform_of, release_field
 from cluster_cli.topology.problems import Problem, did_you_mean
 from cluster_cli.topology.walks import networks
 from cluster_node.kubernetes.versions import numbers
@@ -57,19 +57,6 @@ def check_nodes(topology: Topology, kubernetes: Kubernetes) -> Iterator[Problem]
     if balancer and len(balancer.nodes) > 1 and not any(vip.address.version == 4 for vip in balancer.virtual_ips):
         message = f"{kubernetes.through} has no virtual IPv4 address, so the API would depend on one of its nodes"
         yield Problem((*SECTION, "through"), message, "add one to its `virtual_ips`")
-
-
-def check_systems(topology: Topology, kubernetes: Kubernetes) -> Iterator[Problem]:
-    """Report nodes whose system is too old. A backup node needs a new etcd to test the snapshots."""
-    backup = topology.backup.nodes if topology.backup and kubernetes.backup else ()
-    nodes = (node for node in dict.fromkeys((*kubernetes.nodes, *backup)) if node in topology.nodes)
-    unfit = (node for node in nodes if not platform_of(topology, node).supports(NAME))
-    for path in dict.fromkeys(release_field(topology, node) for node in unfit):
-        yield Problem(
-            path,
-            f"Kubernetes and its backups need Debian 13, which `{path[0]}` does not ask for",
-            "set it to trixie",
-        )
 
 
 def check_ranges(topology: Topology, kubernetes: Kubernetes) -> Iterator[Problem]:
@@ -182,5 +169,13 @@ def check_data(topology: Topology, kubernetes: Kubernetes) -> Iterator[Problem]:
 
 def rules(topology: Topology) -> Iterator[Problem]:
     """Report all problems of the section."""
-    for check in (check_nodes, check_systems, check_ranges, check_sources, check_own_documents, check_data):
+    for check in (check_nodes, check_ranges, check_sources, check_own_documents, check_data):
         yield from check(topology, topology.kubernetes) if topology.kubernetes else ()
+
+
+def software(topology: Topology) -> Iterator[Software]:
+    """Yield the packages that some systems lack. A backup node needs a new etcd to test the snapshots."""
+    if kubernetes := topology.kubernetes:
+        yield Software(SECTION, kubernetes.nodes, NAME, "Kubernetes")
+        if topology.backup and kubernetes.backup:
+            yield Software(SECTION, topology.backup.nodes, NAME, "the backup of Kubernetes")

@@ -19,7 +19,7 @@ from cluster_cli.services.kubernetes.lab import PINS
 from cluster_cli.services.kubernetes.members import NAME, drills, members
 from cluster_cli.services.kubernetes.network import SECTION, frontends, listeners
 from cluster_cli.services.kubernetes.precheck import AUTHORITY, PRECHECK
-from cluster_cli.services.kubernetes.rules import rules
+from cluster_cli.services.kubernetes.rules import rules, software
 from cluster_cli.services.kubernetes.status import PROGRAM, STATUS
 from cluster_cli.services.kubernetes.variables import shared_vars
 from cluster_cli.topology.kubernetes import Kubernetes
@@ -159,6 +159,7 @@ KUBERNETES = Service(
     roles=("kubernetes",),
     on_node=on_node,
     rules=(rules,),
+    software=software,
     kernels=kernels,
     members=members,
     frontends=frontends,

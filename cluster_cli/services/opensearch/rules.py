@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.log_search import log_search
+from cluster_cli.contract.software import Software
 from cluster_cli.services.opensearch.variables import LAB_PINS, NAME, RESERVED, SECTION
 from cluster_cli.topology.fields import DAY, mebibytes
 from cluster_cli.topology.log_search import LogSearch
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.platforms import platform_of, release_field
 from cluster_cli.topology.problems import Problem, did_you_mean
 from cluster_node.base.log_index import ENDPOINT
 
@@ -27,9 +27,6 @@ def check_nodes(topology: Topology, search: LogSearch) -> Iterator[Problem]:
         message = "each replica needs a further node"
         yield Problem((*SECTION, "replicas"), message, f"use at most {len(search.nodes) - 1}, or add nodes")
     nodes = [node for node in search.nodes if node in topology.nodes]
-    unfit = (node for node in nodes if not platform_of(topology, node).supports(NAME))
-    for path in dict.fromkeys(release_field(topology, node) for node in unfit):
-        yield Problem(path, f"OpenSearch needs Debian 13, which `{path[0]}` does not ask for", "set it to trixie")
     users_of_nginx = {
         "web": [node for web in topology.web.values() for node in web.nodes],
         "load_balancers": [node for balancer in topology.load_balancers.values() for node in balancer.nodes],
@@ -92,3 +89,9 @@ def rules(topology: Topology) -> Iterator[Problem]:
     if search := log_search(topology):
         for check in (check_nodes, check_source, check_dashboards, check_values):
             yield from check(topology, search)
+
+
+def software(topology: Topology) -> Iterator[Software]:
+    """Yield the packages that some systems lack."""
+    if topology.logs and topology.logs.search:
+        yield Software(SECTION, topology.logs.search.nodes, NAME, "OpenSearch")

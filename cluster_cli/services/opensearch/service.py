@@ -26,7 +26,7 @@ from cluster_cli.contract.software import Archive, LabProgram
 from cluster_cli.contract.tunnels import Tunnel
 from cluster_cli.services.opensearch import variables
 from cluster_cli.services.opensearch.holdings import holdings, stores
-from cluster_cli.services.opensearch.rules import rules
+from cluster_cli.services.opensearch.rules import rules, software
 from cluster_cli.services.opensearch.status import STATUS
 from cluster_cli.services.opensearch.variables import DATA, MEMBER_PORT, NAME, PROXY, SECTION, SERVER, UPKEEP
 from cluster_cli.topology.addresses import cluster_addresses
@@ -189,6 +189,7 @@ OPENSEARCH = Service(
     roles=(NAME,),
     on_node=on_node,
     rules=(rules,),
+    software=software,
     kernels=kernels,
     members=members,
     listeners=listeners,

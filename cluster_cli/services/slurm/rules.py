@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator
 
+from cluster_cli.contract.software import Software
 from cluster_cli.services.slurm.configuration import RESERVED, key_of, own_keys, refuses_mail
 from cluster_cli.services.slurm.network import NAME, SECTION
 from cluster_cli.topology.addresses import separate_addresses
 from cluster_cli.topology.base import DEFAULT_USER
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.platforms import platform_of, release_field
 from cluster_cli.topology.problems import Problem, did_you_mean
 from cluster_cli.topology.slurm import Slurm
 
@@ -16,13 +16,10 @@ SYSTEM_NAMES = ("root", "nobody", "slurm", "munge")
 
 
 def check_nodes(topology: Topology, slurm: Slurm) -> Iterator[Problem]:
-    """Report too many controllers, systems without Slurm's packages, and nodes that lack MPI's network."""
+    """Report too many controllers, and nodes that lack MPI's network."""
     if len(slurm.controllers) > MAX_CONTROLLERS:
         yield Problem((*SECTION, "controllers"), "Slurm's accounting takes only two hosts", "use one or two nodes")
     known = [node for node in slurm.nodes if node in topology.nodes]
-    unfit = (node for node in known if not platform_of(topology, node).supports(NAME))
-    for path in dict.fromkeys(release_field(topology, node) for node in unfit):
-        yield Problem(path, f"Slurm needs Debian 13, which `{path[0]}` does not ask for", "set it to trixie")
     for node in slurm.compute_nodes if topology.networks.compute else ():
         if node in known and node not in separate_addresses(topology, "compute"):
             hint = f"add it to `networks.compute.nodes`, or set `nodes.{node}.addresses.compute`"
@@ -104,3 +101,9 @@ def rules(topology: Topology) -> Iterator[Problem]:
     """Report all problems of the section."""
     for check in (check_nodes, check_shares, check_accounting, check_users, check_own_lines, check_mail):
         yield from check(topology, topology.slurm) if topology.slurm else ()
+
+
+def software(topology: Topology) -> Iterator[Software]:
+    """Yield the packages that some systems lack."""
+    if topology.slurm:
+        yield Software(SECTION, topology.slurm.nodes, NAME, "Slurm")

@@ -14,7 +14,7 @@ from cluster_cli.services.slurm.holdings import holdings
 from cluster_cli.services.slurm.members import drills, members
 from cluster_cli.services.slurm.network import NAME, SECTION, certificates, frontends, listeners
 from cluster_cli.services.slurm.precheck import PRECHECK
-from cluster_cli.services.slurm.rules import rules
+from cluster_cli.services.slurm.rules import rules, software
 from cluster_cli.services.slurm.status import STATUS
 from cluster_cli.services.slurm.variables import compute_vars, controller_vars, node_vars
 from cluster_cli.topology.model import Topology
@@ -99,6 +99,7 @@ SLURM = Service(
     roles=("slurm", "slurm_controller", "slurm_compute"),
     on_node=on_node,
     rules=(rules,),
+    software=software,
     kernels=kernels,
     members=members,
     frontends=frontends,

@@ -4,12 +4,12 @@ import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
+from cluster_cli.contract.software import Software
 from cluster_cli.services.spark.network import NAME, SECTION
 from cluster_cli.services.spark.properties import RESERVED, ZNODE
 from cluster_cli.services.spark.variables import LAB_CHECKSUMS
 from cluster_cli.topology.fields import mebibytes
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.platforms import platform_of, release_field
 from cluster_cli.topology.problems import Problem, did_you_mean
 from cluster_cli.topology.spark import Spark
 
@@ -54,14 +54,6 @@ def check_source(topology: Topology, spark: Spark) -> Iterator[Problem]:
         yield Problem((*SECTION, "version"), f"a lab cannot fetch Spark {spark.version}", hint)
 
 
-def check_systems(topology: Topology, spark: Spark) -> Iterator[Problem]:
-    """Report nodes with another system. PySpark needs the same version of Python on all nodes."""
-    nodes = (node for node in spark.nodes if node in topology.nodes)
-    unfit = (node for node in nodes if not platform_of(topology, node).supports(NAME))
-    for path in dict.fromkeys(release_field(topology, node) for node in unfit):
-        yield Problem(path, f"Spark needs Debian 13, which `{path[0]}` does not ask for", "set it to trixie")
-
-
 def check_history(topology: Topology, spark: Spark) -> Iterator[Problem]:
     """Report history servers that would not see the event logs."""
     path, directory = (*SECTION, "history"), spark.history.directory
@@ -103,5 +95,11 @@ def check_settings(_: Topology, spark: Spark) -> Iterator[Problem]:
 def rules(topology: Topology) -> Iterator[Problem]:
     """Report all problems of the section."""
     if topology.spark:
-        for check in (check_election, check_source, check_systems, check_history, check_memory, check_settings):
+        for check in (check_election, check_source, check_history, check_memory, check_settings):
             yield from check(topology, topology.spark)
+
+
+def software(topology: Topology) -> Iterator[Software]:
+    """Yield the packages that some systems lack. PySpark needs the same version of Python on all nodes."""
+    if topology.spark:
+        yield Software(SECTION, topology.spark.nodes, NAME, "Spark")

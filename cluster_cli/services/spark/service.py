@@ -13,7 +13,7 @@ from cluster_cli.services.spark.holdings import holdings
 from cluster_cli.services.spark.members import drills, members
 from cluster_cli.services.spark.network import NAME, SECTION, listeners
 from cluster_cli.services.spark.properties import DATA
-from cluster_cli.services.spark.rules import rules
+from cluster_cli.services.spark.rules import rules, software
 from cluster_cli.services.spark.status import STATUS
 from cluster_cli.services.spark.stores import stores
 from cluster_cli.services.spark.variables import READER, node_vars, servers_of, shared_vars, unit
@@ -94,6 +94,7 @@ SPARK = Service(
     roles=(NAME,),
     on_node=on_node,
     rules=(rules,),
+    software=software,
     members=members,
     listeners=listeners,
     certificates=certificates,

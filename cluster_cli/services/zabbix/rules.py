@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from cluster_cli.contract.receivers import receiver_problems
+from cluster_cli.contract.software import Software
 from cluster_cli.services.zabbix.network import SECTION, SERVER
 from cluster_cli.topology.model import Topology
-from cluster_cli.topology.platforms import platform_of, release_field
 from cluster_cli.topology.problems import Problem, did_you_mean
 from cluster_cli.topology.zabbix import Zabbix
 
@@ -23,19 +23,6 @@ def check_form(_: Topology, zabbix: Zabbix) -> Iterator[Problem]:
     if zabbix.existing and not zabbix.existing.url.startswith("https://"):
         message = "the token and the agents' keys would be sent to Zabbix without TLS"
         yield Problem((*SECTION, "existing", "url"), message, "use https://, if need be with `authority`")
-
-
-def check_systems(topology: Topology, zabbix: Zabbix) -> Iterator[Problem]:
-    """Report systems without Zabbix's packages."""
-    unfit = {}
-    for node in topology.nodes:
-        platform = platform_of(topology, node)
-        if node in zabbix.server_nodes and not platform.supports("zabbix_server"):
-            unfit[release_field(topology, node)] = "Zabbix's server needs Debian 13"
-        elif not platform.supports("zabbix_agent"):
-            unfit.setdefault(release_field(topology, node), "Zabbix's agent needs Debian")
-    for path, need in unfit.items():
-        yield Problem(path, f"{need}, which `{path[0]}` does not ask for", "set it to trixie")
 
 
 def check_database(topology: Topology, zabbix: Zabbix) -> Iterator[Problem]:
@@ -82,5 +69,12 @@ def check_receivers(topology: Topology, zabbix: Zabbix) -> Iterator[Problem]:
 
 def rules(topology: Topology) -> Iterator[Problem]:
     """Report all problems of the section."""
-    for check in (check_form, check_systems, check_database, check_own_lines, check_receivers):
+    for check in (check_form, check_database, check_own_lines, check_receivers):
         yield from check(topology, topology.zabbix) if topology.zabbix else ()
+
+
+def software(topology: Topology) -> Iterator[Software]:
+    """Yield the packages that some systems lack."""
+    if zabbix := topology.zabbix:
+        yield Software(SECTION, zabbix.server_nodes, "zabbix_server", "Zabbix's server")
+        yield Software(SECTION, tuple(topology.nodes), "zabbix_agent", "Zabbix's agent")

@@ -14,7 +14,7 @@ from cluster_cli.contract.service import Cluster, Role, Service
 from cluster_cli.services.zabbix.holdings import holdings
 from cluster_cli.services.zabbix.hosts import AGENT_UNIT, SERVER_UNITS, key_secret, server_host
 from cluster_cli.services.zabbix.network import NAME, SECTION, SERVER_PORT, frontends, listeners
-from cluster_cli.services.zabbix.rules import rules
+from cluster_cli.services.zabbix.rules import rules, software
 from cluster_cli.services.zabbix.status import STATUS, WORKING
 from cluster_cli.services.zabbix.variables import agent_vars, hosts_vars, server_vars
 from cluster_cli.topology import by_node
@@ -119,6 +119,7 @@ ZABBIX = Service(
     roles=("zabbix_agent", "zabbix_server", "zabbix_hosts"),
     on_node=on_node,
     rules=(rules,),
+    software=software,
     holdings=holdings,
     members=members,
     frontends=frontends,
