@@ -38,6 +38,7 @@ class Listener:
             before it shuts out a client that is connected.
         accounts: For a port that demands no credential, the only accounts of nodes that may connect to it,
             besides root. None admits all accounts. The firewall enforces this.
+        moved_by: The field with which users give it another port, if that is not `path`.
     """
 
     path: FieldPath
@@ -55,6 +56,7 @@ class Listener:
     forwarded: bool = False
     widened_by: str = ""
     accounts: tuple[str, ...] | None = None
+    moved_by: str = ""
 
     @property
     def ports(self) -> range:

@@ -4,7 +4,6 @@ from cluster_cli.topology.fields import DAY
 from cluster_cli.topology.log_search import LogSearch
 from cluster_cli.topology.model import Topology
 
-SEARCH_PORT = 9200  # of the proxy, which checks clients
 RECEIVER_USER, RECEIVER_SECRET = "receiver", "log_search_receiver_password"
 
 

@@ -75,3 +75,9 @@ def database_of(topology: Topology, node: str, mode: str = "") -> tuple[str, Dat
     return next(
         ((name, database) for name, database in node_databases.items() if mode in ("", database.mode)), None
     )
+
+
+def runs_nginx(topology: Topology, node: str) -> bool:
+    """Return whether a load balancer or a web server uses the unit of nginx's package on a node."""
+    users = (*balancers(topology).get(node, {}).values(), *webs(topology).get(node, {}).values())
+    return any(user.engine == "nginx" for user in users)

@@ -40,6 +40,11 @@ class Coordination(Model):
     accounts: dict[AccountName, CoordinationAccount] = Field(
         default={}, description="Accounts of applications, by name."
     )
+    port: Annotated[int, Field(ge=1024, le=65533, strict=True)] = Field(
+        default=2379,
+        description="Port for clients. Members and metrics use the next two. Choose another, such as 12379, in a "
+        "cluster with Kubernetes. It cannot change later. Only for engine `etcd`.",
+    )
     quota: Size = Field(
         default="2g",
         description="Maximum size of the data, at most `8g`. When it is reached, writes fail. Only for "

@@ -5,7 +5,7 @@ from typing import Annotated
 from pydantic import Field, PlainSerializer, StrictBool, StrictFloat, StrictInt
 
 from cluster_cli.topology.base import Model, NodeList
-from cluster_cli.topology.fields import DurationRange, Name, Size, TextFormat, duration_text
+from cluster_cli.topology.fields import DurationRange, Name, Port, Size, TextFormat, duration_text
 from cluster_cli.topology.path_types import SoftwareFile
 from cluster_cli.topology.spark import Checksum, Text
 
@@ -42,6 +42,7 @@ class LogSearch(Model):
     keep: LogRetention | None = Field(
         default=None, description="How long records stay in the index. Default and maximum: `logs.keep`."
     )
+    port: Port = Field(default=9200, description="Port of the API. A node of a database needs 9200 itself.")
     memory: Size = Field(default="1g", description="Java heap. Use at most half of a node's memory.")
     version: Version = Field(default=DEFAULT_VERSION, description="Exact version.")
     source: SoftwareFile | None = Field(

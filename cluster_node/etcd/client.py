@@ -10,7 +10,7 @@ from cluster_node.base.copy_source import tls_context
 from cluster_node.base.errors import RefusedError
 
 SETTINGS = "/etc/cluster/etcd/settings.json"  # this node's settings, written by role etcd
-CLIENT_PORT, PEER_PORT = 2379, 2380
+DEFAULT_PORT = 2379
 TIMEOUT, SNAPSHOT_TIMEOUT = 5.0, 600.0
 SLOW_BYTES_PER_SECOND = 2_000_000
 ROOT = "root"
@@ -54,7 +54,7 @@ class Client:
     def connection(self, seconds: float) -> http.client.HTTPConnection:
         """Return a connection that is not open yet. The first request opens it."""
         address, context = self.settings["addresses"][self.node], tls_context(self.settings)
-        return http.client.HTTPSConnection(address, CLIENT_PORT, timeout=seconds, context=context)
+        return http.client.HTTPSConnection(address, client_port(self.settings), timeout=seconds, context=context)
 
     def request(
         self, connection: http.client.HTTPConnection, path: str, fields: Mapping[str, object]
@@ -121,6 +121,11 @@ class Client:
     def size(self) -> int:
         """Return the size of the member's data file in bytes."""
         return int(self.call("maintenance/status").get("dbSize", 0))
+
+
+def client_port(settings: Mapping[str, Any]) -> int:
+    """Return the port for clients. The members use the next one."""
+    return int(settings.get("port", DEFAULT_PORT))
 
 
 def time_limit(size: int) -> float:

@@ -65,7 +65,7 @@ def start_new_cluster() -> None:
     server.set_aside()
     server.FOLDER.mkdir(exist_ok=True)
     server.INCOMPLETE_MARKER.touch()
-    urls = {name: server.peer_url(address) for name, address in settings["addresses"].items()}
+    urls = {name: server.peer_url(settings, name) for name in settings["addresses"]}
     server.start_without_data(settings, urls, "new")
     server.wait_for_majority(settings)
     server.FIRST_START_FILE.unlink()
@@ -101,7 +101,7 @@ def join() -> dict[str, Any]:
     settings = read_json(SETTINGS)
     old_data_path = server.set_aside()
     remove_one_member(settings, former_members(log_in(settings)))
-    url = server.peer_url(settings["addresses"][settings["node"]])
+    url = server.peer_url(settings, settings["node"])
     added = change_membership(settings, "add", [{"peerURLs": [url]}])
     urls = {member.get("name") or settings["node"]: member["peerURLs"][0] for member in added["members"]}
     server.start_without_data(settings, urls, "existing")
@@ -131,13 +131,13 @@ def list_members(cluster: Client) -> list[Member]:
 
 def own_entry(cluster: Client) -> list[Member]:
     """Return a list with this node's member entry, or an empty list if this node is not a member."""
-    url = server.peer_url(cluster.settings["addresses"][cluster.settings["node"]])
+    url = server.peer_url(cluster.settings, cluster.settings["node"])
     return [member for member in list_members(cluster) if url in member["peerURLs"]]
 
 
 def former_members(cluster: Client) -> list[Member]:
     """Return the members that are not in the topology."""
-    expected_urls = {server.peer_url(address) for address in cluster.settings["addresses"].values()}
+    expected_urls = {server.peer_url(cluster.settings, name) for name in cluster.settings["addresses"]}
     return [member for member in list_members(cluster) if not expected_urls & set(member["peerURLs"])]
 
 

@@ -8,7 +8,7 @@ from typing import Any
 from cluster_node.base import data_unit, removed_service
 from cluster_node.base.commands import run
 from cluster_node.base.files import read_json, write_atomically
-from cluster_node.etcd.client import PEER_PORT, SETTINGS, Client, time_limit
+from cluster_node.etcd.client import SETTINGS, Client, client_port, time_limit
 
 UNIT, DEFRAGMENT_TIMER = "etcd", "cluster-etcd-defragment.timer"
 FOLDER = Path("/var/lib/cluster-etcd")
@@ -30,9 +30,9 @@ def has_data() -> bool:
     return (DATA_DIR / "member/wal").is_dir()
 
 
-def peer_url(address: str) -> str:
+def peer_url(settings: Mapping[str, Any], node: str) -> str:
     """Return the URL at which other members reach a node."""
-    return f"https://{address}:{PEER_PORT}"
+    return f"https://{settings['addresses'][node]}:{client_port(settings) + 1}"
 
 
 def start_without_data(settings: Mapping[str, Any], members: Mapping[str, str], state: str) -> None:

@@ -66,7 +66,7 @@ def verify_snapshot(folder: str) -> dict[str, int]:
 def restore_snapshot(folder: str, target: str) -> None:
     """Create this member's data below `target` from a snapshot. The restored members form a new cluster."""
     settings, metadata = read_json(SETTINGS), read_json(f"{folder}/{ABOUT_FILE}")
-    urls = {name: peer_url(address) for name, address in settings["addresses"].items()}
+    urls = {name: peer_url(settings, name) for name in settings["addresses"]}
     restore(
         f"{folder}/{SNAPSHOT_FILE}",
         f"{target}{DATA_DIR}",

@@ -33,4 +33,5 @@ heavy:
   - drill/kubernetes_recovery
   - drill/machine_drills
   - drill/rehearse
+  - drill/shared_nodes
   - drill/spark

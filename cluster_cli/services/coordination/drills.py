@@ -5,7 +5,7 @@ from functools import partial
 
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.drills import DrillClient, DrillTarget, too_few_voters
-from cluster_cli.services.coordination.engines import ENGINES
+from cluster_cli.services.coordination.engines import ENGINES, engine_of
 from cluster_cli.services.coordination.members import members
 from cluster_cli.services.coordination.status import STATUS
 from cluster_cli.topology.model import Topology
@@ -30,7 +30,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             f"coordination/{group.name}",
             (group,),
             ENGINES[engine].unit,
-            ENGINES[engine].client_port,
+            engine_of(topology.coordination[group.name]).client_port,
             clients=(client,),
             leader=partial(leader, group.name),
             needs_force=too_few_voters(nodes, "nodes"),

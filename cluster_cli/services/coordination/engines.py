@@ -1,7 +1,7 @@
 """Describe the differences between the coordination engines. A new engine needs an entry here."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from cluster_cli.contract.coordination import ZOOKEEPER_PORT
@@ -84,6 +84,14 @@ ENGINES = {
         metrics_file="/run/cluster-zookeeper-metrics/zookeeper.prom",
     ),
 }
+
+
+def engine_of(service: Coordination) -> Engine:
+    """Return a service's engine, with the service's ports."""
+    engine, port = ENGINES[service.engine], service.port
+    if service.engine == "etcd":
+        return replace(engine, client_port=port, peer_ports=(port + 1,), metrics_port=port + 2)
+    return engine
 
 
 def service_unit(engine: str, service: str) -> str:

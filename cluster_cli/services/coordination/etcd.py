@@ -22,6 +22,7 @@ def etcd_vars(topology: Topology, name: str, service: Coordination, node: str) -
         "etcd_cluster": f"{topology.name}-{name}",
         "etcd_service": name,
         "etcd_node": node,
+        "etcd_port": service.port,
         "etcd_members": member_rows(topology, service),
         "etcd_metrics_address": str(traffic_addresses(topology, "management")[node])
         if topology.monitoring

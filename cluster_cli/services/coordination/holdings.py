@@ -29,6 +29,7 @@ def locators(service: Coordination) -> Iterator[Locator]:
     advice = "keep one of the old members until the new ones have the data"
     yield Locator("nodes", service.nodes, "the service starts empty", "overlap", advice=advice)
     if service.engine == "etcd":
+        yield Locator("port", service.port, "the members no longer find each other", refused=True)
         effect = "writes fail if the data is larger"
         yield Locator("quota", mebibytes(service.quota), effect, "larger", shown=service.quota)
     else:

@@ -16,6 +16,7 @@ MIN_NODES, MAX_NODES = 3, 5
 MIN_MEMORY_MIB = 128
 MIN_SITES = 3  # with fewer sites, one site always has at least half of the nodes
 MIN_QUOTA_MIB, MAX_QUOTA_MIB = 64, 8192  # see "System limits" in etcd's documentation
+ENGINE_OF_FIELD = {"open_prefixes": "zookeeper", "max_session": "zookeeper", "port": "etcd"}
 
 
 def check_node_count(topology: Topology) -> Iterator[Problem]:
@@ -108,10 +109,10 @@ def check_supported_settings(topology: Topology) -> Iterator[Problem]:
                     message,
                     f"set `{ENGINES[service.engine].exclusive_setting}` instead",
                 )
-        for field in ("open_prefixes", "max_session") if service.engine != "zookeeper" else ():
-            if field in service.model_fields_set:
+        for field, needed in ENGINE_OF_FIELD.items():
+            if service.engine != needed and field in service.model_fields_set:
                 message = f"{service.engine} does not support `{field}`"
-                yield Problem(("coordination", name, field), message, "remove it, or set `engine: zookeeper`")
+                yield Problem(("coordination", name, field), message, f"remove it, or set `engine: {needed}`")
         for account, row in service.accounts.items():
             if service.engine == "zookeeper" and row.rights == "read":
                 message = (

@@ -10,7 +10,7 @@ from cluster_cli.contract.picture import Group, Layer, holder_line, node_line
 from cluster_cli.contract.service import Cluster, Role, Service, no_items
 from cluster_cli.services.coordination.alerts import alerts
 from cluster_cli.services.coordination.drills import drills
-from cluster_cli.services.coordination.engines import ENGINES, service_unit
+from cluster_cli.services.coordination.engines import ENGINES, engine_of, service_unit
 from cluster_cli.services.coordination.holdings import holdings
 from cluster_cli.services.coordination.members import members
 from cluster_cli.services.coordination.rules import RULES
@@ -20,6 +20,7 @@ from cluster_cli.services.coordination.snapshots import (
 )
 from cluster_cli.services.coordination.status import STATUS
 from cluster_cli.topology.addresses import cluster_addresses
+from cluster_cli.topology.coordination import Coordination
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.problems import FieldPath
 from cluster_cli.topology.sources import all_node_sources, node_sources
@@ -59,14 +60,23 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     for name, service in topology.coordination.items():
         path: FieldPath = ("coordination", name)
         engine, client_sources = (
-            ENGINES[service.engine],
+            engine_of(service),
             node_sources(topology, (*service.nodes, *service.clients)),
         )
         ports = {engine.client_port: client_sources} | dict.fromkeys(engine.peer_ports, peer_sources)
         for node in service.nodes:
             for port, sources in ports.items():
                 description = f"coordination {name}"
-                yield Listener(path, node, port, description, engine.process, sources, by_node.get(node))
+                yield Listener(
+                    path,
+                    node,
+                    port,
+                    description,
+                    engine.process,
+                    sources,
+                    by_node.get(node),
+                    moved_by=port_field(name, service),
+                )
             if engine.leader_port:
                 # The expected process name is left empty, because on a follower no process listens on this port.
                 yield Listener(path, node, engine.leader_port, description, "", peer_sources, by_node.get(node))
@@ -81,13 +91,27 @@ def former_member_listeners(topology: Topology, name: str) -> Iterator[Listener]
     able to copy the data from it.
     """
     service = topology.coordination[name]
-    engine, by_node, sources = ENGINES[service.engine], cluster_addresses(topology), all_node_sources(topology)
+    engine, by_node, sources = engine_of(service), cluster_addresses(topology), all_node_sources(topology)
     running = {
         node for other in topology.coordination.values() if other.engine == service.engine for node in other.nodes
     }
     ports = (*engine.peer_ports, *([engine.leader_port] if engine.leader_port else []))
     for node, port in product((node for node in topology.nodes if node not in running), ports):
-        yield Listener(("coordination", name), node, port, f"coordination {name}", "", sources, by_node.get(node))
+        yield Listener(
+            ("coordination", name),
+            node,
+            port,
+            f"coordination {name}",
+            "",
+            sources,
+            by_node.get(node),
+            moved_by=port_field(name, service),
+        )
+
+
+def port_field(name: str, service: Coordination) -> str:
+    """Return the field that moves a service's ports; empty if there is none."""
+    return f"coordination.{name}.port" if service.engine == "etcd" else ""
 
 
 def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
@@ -103,7 +127,7 @@ def certificates(topology: Topology, node: str) -> Iterator[Certificate]:
 def metrics(topology: Topology) -> Iterator[Target]:
     """Yield the metrics endpoints of the members that Prometheus scrapes directly."""
     for name, service in topology.coordination.items():
-        if port := ENGINES[service.engine].metrics_port:
+        if port := engine_of(service).metrics_port:
             for node in service.nodes:
                 description = f"metrics of coordination {name} on {node}"
                 yield Target(service.engine, node, port, ENGINES[service.engine].process, description)

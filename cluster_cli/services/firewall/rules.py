@@ -90,7 +90,8 @@ def port_hint(listener: Listener, conflicting: Listener) -> str:
     ):
         return f"choose another port, or use `routes` in {conflicting.path[3]} for other hosts and paths"
     if listener.path[0] != "firewall":
-        return "choose another port"
+        field = listener.moved_by or conflicting.moved_by
+        return f"choose another port with `{field}`" if field else "choose another port"
     split = "split the range, or " if len(listener.ports) > 1 else ""
     return f"the cluster opens this port itself; {split}set `nodes` to a list without {conflicting.node}"
 

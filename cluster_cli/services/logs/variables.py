@@ -6,7 +6,7 @@ from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.connection import Access
-from cluster_cli.contract.log_search import RECEIVER_SECRET, RECEIVER_USER, SEARCH_PORT, keep_days, search_nodes
+from cluster_cli.contract.log_search import RECEIVER_SECRET, RECEIVER_USER, keep_days, log_search
 from cluster_cli.contract.service import Cluster
 from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.fields import DAY, mebibytes
@@ -69,11 +69,12 @@ def endpoint_for_role(access: Access, name: str, endpoint: Endpoint) -> dict[str
 
 def index_endpoints(topology: Topology) -> Iterator[dict[str, Any]]:
     """Yield the cluster's own index as an endpoint, if there is one."""
-    if hosts := [address_texts(topology, "cluster")[node] for node in search_nodes(topology)]:
+    if search := log_search(topology):
+        hosts = [address_texts(topology, "cluster")[node] for node in search.nodes]
         yield {
             "name": ENDPOINT,
             "kind": "elasticsearch",
-            "url": f"https://{hosts[0]}:{SEARCH_PORT}",
+            "url": f"https://{hosts[0]}:{search.port}",
             "index": INDEX_FORMAT,
             "authorization": "basic",
             "user": RECEIVER_USER,

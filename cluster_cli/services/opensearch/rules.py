@@ -15,7 +15,7 @@ MIN_HEAP_MIB = 256
 
 
 def check_nodes(topology: Topology, search: LogSearch) -> Iterator[Problem]:
-    """Report nodes that cannot form a cluster, or cannot run OpenSearch and its proxy."""
+    """Report nodes that cannot form a cluster."""
     if not topology.firewall.enabled and not topology.traits.disposable:
         message = "only the firewall keeps other machines and local users from the ports behind OpenSearch's proxy"
         yield Problem(
@@ -26,16 +26,6 @@ def check_nodes(topology: Topology, search: LogSearch) -> Iterator[Problem]:
     if search.replica_count >= len(search.nodes):
         message = "each replica needs a further node"
         yield Problem((*SECTION, "replicas"), message, f"use at most {len(search.nodes) - 1}, or add nodes")
-    nodes = [node for node in search.nodes if node in topology.nodes]
-    users_of_nginx = {
-        "web": [node for web in topology.web.values() for node in web.nodes],
-        "load_balancers": [node for balancer in topology.load_balancers.values() for node in balancer.nodes],
-        "zabbix.server": topology.zabbix.server_nodes if topology.zabbix else (),
-    }
-    for section, users in users_of_nginx.items():
-        for node in (node for node in nodes if node in users):
-            message = f"{node} is also in `{section}`, but OpenSearch's proxy turns off the node's own nginx"
-            yield Problem((*SECTION, "nodes"), message, "use another node")
 
 
 def check_source(topology: Topology, search: LogSearch) -> Iterator[Problem]:

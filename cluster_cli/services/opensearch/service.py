@@ -18,7 +18,7 @@ from cluster_cli.contract.document import Document
 from cluster_cli.contract.drills import DrillClient, DrillTarget
 from cluster_cli.contract.features import Cannot
 from cluster_cli.contract.kernels import KernelNeed
-from cluster_cli.contract.log_search import RECEIVER_SECRET, SEARCH_PORT, log_search, search_nodes
+from cluster_cli.contract.log_search import RECEIVER_SECRET, log_search, search_nodes
 from cluster_cli.contract.members import Members, is_node_healthy, majority
 from cluster_cli.contract.picture import Group, Layer, node_line
 from cluster_cli.contract.service import Cluster, Role, Service
@@ -30,6 +30,7 @@ from cluster_cli.services.opensearch.rules import rules, software
 from cluster_cli.services.opensearch.status import STATUS
 from cluster_cli.services.opensearch.variables import DATA, MEMBER_PORT, NAME, PROXY, SECTION, SERVER, UPKEEP
 from cluster_cli.topology.addresses import cluster_addresses
+from cluster_cli.topology.by_node import runs_nginx
 from cluster_cli.topology.model import Topology
 from cluster_cli.topology.monitoring import Monitoring
 from cluster_cli.topology.sources import node_sources, operator_sources
@@ -50,7 +51,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
             (NAME,),
             (SERVER, PROXY, UPKEEP, *([DASHBOARDS] if search.dashboards else [])),
             (f"/run/{UPKEEP}/opensearch.prom",),
-            disables=("nginx",),
+            disables=() if runs_nginx(cluster.topology, node) else ("nginx",),
             conflicts=(NAME, "elasticsearch"),
             archives=(
                 Archive(
@@ -79,7 +80,16 @@ def listeners(topology: Topology) -> Iterator[Listener]:
         yield behind_proxy(node, PORT, "OpenSearch", "java", (), LOOPBACK)
         yield behind_proxy(node, MEMBER_PORT, "OpenSearch's members", "java", peers, own)
         for address in variables.proxy_addresses(topology, node):
-            yield Listener(SECTION, node, SEARCH_PORT, "OpenSearch's proxy", "nginx", clients, address)
+            yield Listener(
+                SECTION,
+                node,
+                search.port,
+                "OpenSearch's proxy",
+                "nginx",
+                clients,
+                address,
+                moved_by="logs.search.port",
+            )
             if search.dashboards:
                 yield Listener(
                     SECTION, node, DASHBOARDS_PORT, "the proxy of Dashboards", "nginx", operators, address
@@ -131,6 +141,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
     """Yield OpenSearch. Its client logs records on another node, and searches the index for them."""
     for group in members(topology):
         assert topology.logs
+        assert topology.logs.search
         writers = [node for node in topology.nodes if node not in group.nodes][:1]
         client = DrillClient(
             "records in the index",
@@ -144,7 +155,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             "logs/index",
             (group,),
             SERVER,
-            MEMBER_PORT if len(group.nodes) > 1 else SEARCH_PORT,
+            MEMBER_PORT if len(group.nodes) > 1 else topology.logs.search.port,
             (client,) if writers else (),
             leader=lambda document: STATUS.of(document)["manager"],
             clients_wait=True,

@@ -71,6 +71,7 @@ def role_vars(cluster: Cluster, search: LogSearch, node: str) -> dict[str, Any]:
         "opensearch_replicas": search.replica_count,
         "opensearch_keep_days": keep_days(topology),
         "opensearch_addresses": list(map(str, proxy_addresses(topology, node))),
+        "opensearch_port": search.port,
         "opensearch_certificate": folder(NAME),
         "opensearch_authority": CA_FILE,
         "opensearch_dashboards": bool(search.dashboards),

@@ -42,8 +42,8 @@ def job_properties(topology: Topology, spark: Spark) -> dict[str, str]:
     addresses = address_texts(topology, "cluster")
     own = {
         "spark.master": "spark://" + ",".join(f"{addresses[n]}:{network.MASTER_PORT}" for n in spark.masters),
-        "spark.driver.port": network.DRIVER_PORT,
-        "spark.blockManager.port": network.BLOCK_PORT,
+        "spark.driver.port": network.DRIVER_PORT + network.offset(topology, spark),
+        "spark.blockManager.port": network.BLOCK_PORT + network.offset(topology, spark),
         "spark.ui.enabled": False,  # each account of the node could read it; the history server shows running jobs
         "spark.ui.port": network.DRIVER_PAGE_PORT,
         "spark.port.maxRetries": network.RANGE_SIZE - 1,

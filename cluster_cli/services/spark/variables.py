@@ -5,6 +5,7 @@ from typing import Any
 
 from cluster_cli.contract.certificate_files import CA_FILE, folder
 from cluster_cli.contract.coordination import certificate_name
+from cluster_cli.services.spark import network
 from cluster_cli.services.spark.network import NAME
 from cluster_cli.services.spark.properties import event_folder, job_properties, server_properties
 from cluster_cli.topology.addresses import address_texts
@@ -68,6 +69,7 @@ def shared_vars(topology: Topology, topology_path: str) -> dict[str, Any]:
         else {},
         "spark_zookeeper_certificate": folder(certificate_name(spark.coordination)) if spark.coordination else "",
         "spark_server_memory": spark.server_memory,
+        "spark_worker_port": network.WORKER_PORT + network.offset(topology, spark),
         "spark_worker_cores": spark.worker_cores or 0,
         "spark_worker_memory": spark.worker_memory or "",
         "spark_drain_seconds": spark.drain_timeout // SECOND,

@@ -31,12 +31,6 @@ def server_nodes(topology: Topology) -> tuple[str, ...]:
     return topology.zabbix.server_nodes if topology.zabbix else ()
 
 
-def has_nginx(topology: Topology, node: str) -> bool:
-    """Return whether another service uses the unit of nginx's package on a node."""
-    engines = {row.engine for row in topology.load_balancers.values() if node in row.nodes}
-    return "nginx" in {*engines, *(web.engine for web in by_node.webs(topology).get(node, {}).values())}
-
-
 def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     """Yield the agent, a server, and on a few nodes the role that registers all hosts."""
     topology, zabbix = cluster.topology, cluster.topology.zabbix
@@ -46,7 +40,7 @@ def on_node(cluster: Cluster, node: str) -> Iterator[Role]:
     if zabbix.server and node in zabbix.server.nodes:
         variables, rivals = (
             server_vars(topology, zabbix.server, node),
-            () if has_nginx(topology, node) else ("nginx",),
+            () if by_node.runs_nginx(topology, node) else ("nginx",),
         )
         yield Role("zabbix_server", variables, ("zabbix_server",), SERVER_UNITS, conflicts=rivals)
     if node in (zabbix.server_nodes or list(topology.nodes)[:2]):

@@ -336,6 +336,7 @@ coordination: # small stores for locks, leader elections and configuration
     clients: [web2] # other nodes that can connect
     accounts: # for applications; `cluster secrets show coordination_locks.shop` shows the password
       shop: {prefixes: [/shop/], rights: write} # access to the keys with these prefixes; `rights` is `write` or `read`
+    port: 2379 # etcd only: for clients; members and metrics use the next two. Beside Kubernetes, choose another
     quota: 2g # the size limit of the data, beyond which writes fail; for ZooKeeper, use `memory: 512m` instead
     # open_prefixes: [/spark/] # ZooKeeper only: keys that members and clients can use without an account
     # max_session: 1m # ZooKeeper only: how long a silent client keeps its locks at most

@@ -7,6 +7,8 @@ etcd_service: etcd
 etcd_node: "{{ inventory_hostname }}"
 etcd_members:
   - {name: "{{ inventory_hostname }}", address: "{{ ansible_facts['default_ipv4']['address'] }}"}
+# Port for clients. Members and metrics use the next two.
+etcd_port: 2379
 # Address on which this node serves metrics. If empty, no metrics port is opened.
 etcd_metrics_address: ''
 # Directory with this node's cert.pem and key.pem.

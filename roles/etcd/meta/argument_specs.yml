@@ -34,6 +34,9 @@ argument_specs:
       etcd_authority:
         type: path
         description: CA certificate that signed the certificates of all nodes and clients.
+      etcd_port:
+        type: int
+        description: Port for clients. Members and metrics use the next two.
       etcd_quota_megabytes:
         type: int
         description: Maximum size of the data, in MiB. Writes fail once the data reaches this size.

@@ -9,6 +9,7 @@ opensearch_nodes: []
 opensearch_replicas: 0
 opensearch_keep_days: 30
 opensearch_addresses: []
+opensearch_port: 9200
 opensearch_certificate: /etc/cluster/certificates/opensearch
 opensearch_authority: /etc/cluster/certificates/ca.pem
 opensearch_dashboards: false

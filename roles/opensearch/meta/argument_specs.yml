@@ -16,6 +16,7 @@ argument_specs:
       opensearch_replicas: {type: int, description: Further copies of each index.}
       opensearch_keep_days: {type: int, description: Days for which records stay in the index.}
       opensearch_addresses: {type: list, elements: str, description: Addresses at which the proxy listens.}
+      opensearch_port: {type: int, description: Port of the proxy for the API.}
       opensearch_certificate: {type: path, description: Directory with the proxy's certificate and key.}
       opensearch_authority: {type: path, description: CA certificate that signed the certificates of browsers.}
       opensearch_dashboards: {type: bool, description: Whether to install OpenSearch Dashboards from the node's repositories.}

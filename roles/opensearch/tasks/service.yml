@@ -49,7 +49,7 @@
       - "{{ opensearch_certificate }}"
       - "{{ opensearch_authority }}"
     reload: false
-    healthy: ss -Hltn 'src {{ opensearch_addresses[0] }}:9200' | grep -q .
+    healthy: ss -Hltn 'src {{ opensearch_addresses[0] }}:{{ opensearch_port }}' | grep -q .
     timeout: 60
 
 - name: Report metrics, and delete old indexes

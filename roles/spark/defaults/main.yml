@@ -15,6 +15,7 @@ spark_kerberos: {}
 spark_authority: /etc/cluster/certificates/ca.pem
 spark_zookeeper_certificate: ''
 spark_server_memory: 1g
+spark_worker_port: 7300
 spark_worker_cores: 0
 spark_worker_memory: ''
 spark_drain_seconds: 60

@@ -21,6 +21,7 @@ argument_specs:
       spark_authority: {type: path, description: CA certificate that signed the certificates of all nodes.}
       spark_zookeeper_certificate: {type: str, description: Directory with a master's combined.pem for ZooKeeper; empty without ZooKeeper.}
       spark_server_memory: {type: str, description: Java heap of each server.}
+      spark_worker_port: {type: int, description: First of the 20 ports of which the worker takes one.}
       spark_worker_cores: {type: int, description: Cores that the worker offers; 0 for all.}
       spark_worker_memory: {type: str, description: Memory that the worker offers; empty for Spark's default.}
       spark_drain_seconds: {type: int, description: How long a worker that stops waits for its executors.}

@@ -12,7 +12,7 @@ CLIENT = """
 import http.client, json, secrets, ssl, sys
 sys.path.insert(0, "/usr/local/lib/cluster/etcd")
 from cluster_node.base.files import read_json
-from cluster_node.etcd.client import CLIENT_PORT, SETTINGS, Client, EtcdError, encoded
+from cluster_node.etcd.client import SETTINGS, Client, EtcdError, client_port, encoded
 settings = read_json(SETTINGS)
 here, key, value = Client(settings, settings["node"]), encoded("/cluster/verify"), encoded(secrets.token_hex())
 def answer(request, *arguments, **fields):
@@ -32,7 +32,8 @@ for node in settings["addresses"]:
     found[node] = "same" if rows[0]["value"] == value else "other"
 here.call("kv/deleterange", key=key)
 context = ssl.create_default_context(cafile=settings["authority"])
-stranger = http.client.HTTPSConnection(settings["addresses"][here.node], CLIENT_PORT, timeout=5, context=context)
+address = settings["addresses"][here.node]
+stranger = http.client.HTTPSConnection(address, client_port(settings), timeout=5, context=context)
 found["without certificate"] = answer(lambda: (stranger.request("GET", "/health"), stranger.getresponse()))
 print(json.dumps(found))
 """

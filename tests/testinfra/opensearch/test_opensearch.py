@@ -8,9 +8,9 @@ import units
 UNITS = ("cluster-opensearch", "cluster-opensearch-proxy")
 REQUEST = """sudo python3 -c 'import http.client, ssl, sys
 context = ssl.create_default_context(cafile=sys.argv[2])
-link = http.client.HTTPSConnection(sys.argv[1], 9200, timeout=30, context=context)
+link = http.client.HTTPSConnection(sys.argv[1], int(sys.argv[3]), timeout=30, context=context)
 link.request("GET", "/")
-print(link.getresponse().status)' %s %s"""
+print(link.getresponse().status)' %s %s %s"""
 
 COLLECT = {
     "status": "python3 -IB /usr/local/lib/cluster/opensearch status",
@@ -32,7 +32,8 @@ def test_the_node_is_a_member_and_no_index_is_lost(observed):
 
 def test_the_proxy_has_a_valid_certificate_and_demands_a_login(node, host):
     for address in node.vars["opensearch_addresses"]:
-        assert host.check_output(REQUEST, address, node.vars["opensearch_authority"]) == "401"
+        authority, port = node.vars["opensearch_authority"], str(node.vars["opensearch_port"])
+        assert host.check_output(REQUEST, address, authority, port) == "401"
 
 
 def test_servers_are_sandboxed(observed):
