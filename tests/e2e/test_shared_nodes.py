@@ -63,5 +63,6 @@ def test_etcd_runs_beside_kubernetes_and_keeps_its_port(tmp_path):
 
 def test_spark_runs_a_job_beside_ceph(tmp_path):
     with running_lab(tmp_path, HEAD + SPARK) as lab:
-        script = f"cd /tmp; echo '{JOB}' > job.py; useradd -m -G spark analyst; runuser -u analyst -- /usr/local/bin/spark-submit job.py"
+        lab.on("n2", f"useradd -m -G spark analyst; echo '{JOB}' > /tmp/job.py")
+        script = "cd /tmp; runuser -u analyst -- /usr/local/bin/spark-submit job.py"
         assert "4950" in lab.on("n2", script, 600).split()
