@@ -14,10 +14,10 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Step
 from cluster_cli.control.database import balancers
 from cluster_cli.control.database.live import LiveDatabase, databases
+from cluster_cli.control.database.restore import dump_stream
 from cluster_cli.control.live import collect_outcomes
 from cluster_cli.control.plan import refusal_error, refuse_unknown_nodes
 from cluster_cli.control.selection import select_instance
-from cluster_cli.operations.backups import dump_stream
 from cluster_cli.render.workspace import Workspace, short_path
 from cluster_cli.runs.run import Run, record_run
 from cluster_cli.services.database import restore_note as notes

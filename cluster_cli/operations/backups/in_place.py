@@ -20,10 +20,11 @@ from cluster_cli.control.database.exchange import data_states, find_note, run_st
 from cluster_cli.control.database.fence_file import is_fenced
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
+from cluster_cli.control.database.restore.scratch import NodeRequest
+from cluster_cli.control.database.restore.stages import DELETE, RESTORE, UNDO, Job, Stage, first_nodes
 from cluster_cli.control.live import collect_outcomes
 from cluster_cli.control.progress import in_run
 from cluster_cli.operations.backups.restoring import (
-    NodeRequest,
     RestoreRequest,
     RestoreResult,
     node_request,
@@ -32,7 +33,6 @@ from cluster_cli.operations.backups.restoring import (
     plan_on_node,
     source_node,
 )
-from cluster_cli.operations.backups.stages import DELETE, RESTORE, UNDO, Job, Stage, first_nodes
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.runs.run import record_run
 from cluster_cli.services.database import restore_note as notes

@@ -18,13 +18,13 @@ from cluster_cli.control.database import exchange, readmit
 from cluster_cli.control.database.exchange import MEBIBYTE, DataState, run_step
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
+from cluster_cli.control.database.restore.one_node_stages import DELETE, RESTORE, UNDO
+from cluster_cli.control.database.restore.scratch import NodeRequest
 from cluster_cli.control.database.restored_position import RestoredPosition
 from cluster_cli.control.plan import Plan, refuse_unknown_nodes
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups.in_place import run_stages, selected_database
-from cluster_cli.operations.backups.one_node_stages import DELETE, RESTORE, UNDO
 from cluster_cli.operations.backups.restoring import (
-    NodeRequest,
     RestoreRequest,
     RestoreResult,
     only_database,

@@ -11,6 +11,7 @@ from cluster_cli.contract.host import Host
 from cluster_cli.control.backup_nodes import fetch_binlogs, run_unit, selected_databases, ssh_run
 from cluster_cli.control.database.exchange import start_piped
 from cluster_cli.control.database.live import CLIENTS, LiveDatabase
+from cluster_cli.control.database.restore.scratch import restore_to_scratch
 from cluster_cli.control.database.shell import find_writer
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups.restoring import (
@@ -20,7 +21,6 @@ from cluster_cli.operations.backups.restoring import (
     only_database,
     plan_lines,
     plan_on_node,
-    restore_to_scratch,
     source_node,
 )
 from cluster_cli.render.workspace import Workspace

@@ -11,7 +11,6 @@ from typing import Any, Literal
 from cluster_cli.base.caller import tell
 from cluster_cli.base.counts import count
 from cluster_cli.base.errors import ClusterError, Exit
-from cluster_cli.base.events import Step
 from cluster_cli.contract.host import Host
 from cluster_cli.control.backup_nodes import (
     BACKUP_PROGRAM,
@@ -21,20 +20,16 @@ from cluster_cli.control.backup_nodes import (
     selected_databases,
     ssh_run,
 )
+from cluster_cli.control.database.restore.scratch import NodeRequest, restore_to_scratch
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.backups.requests import run_request
 from cluster_cli.render.workspace import Workspace
-from cluster_cli.runs.run import Run, record_run
+from cluster_cli.runs.run import record_run
 
 PLAN_SECONDS = 120.0
 GTID = re.compile(r"\d+-\d+-\d+(,\d+-\d+-\d+)*")
 GTID_SET_PART = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]*|:\d+(-\d+)?)+"
 GTID_SET = re.compile(rf"{GTID_SET_PART}(,{GTID_SET_PART})*", re.IGNORECASE)  # MySQL's format
 Action = Literal["scratch", "cluster", "discard", "undo", "delete_previous"]
-NodeRequest = Mapping[str, str | bool | int]  # for its keys, see `Request` in cluster_node/backup/restore_plan.py
-START_SCRATCH_SERVER = (
-    "systemctl start cluster-backup-scratch@{0} >&2; systemctl is-active cluster-backup-scratch@{0}"
-)
 
 
 @dataclass(frozen=True)
@@ -132,27 +127,6 @@ def restore(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
     return RestoreResult(database, host.name, False, result)
 
 
-def restore_to_scratch(
-    run: Run, host: Host, database: str, restore_point: NodeRequest, *, serve: bool = True, stage: str = "restore"
-) -> dict[str, Any]:
-    """Restore a database to a scratch directory on a backup node, and return the node's reply.
-
-    With `serve`, a database server is started on the restored data. Progress is reported as steps of `stage`.
-    """
-
-    def notify(node: str, text: str) -> None:
-        run.emit(Step(stage, text, node))
-
-    ssh_run(host, f"systemctl stop cluster-backup-scratch@{database}")
-    outcome = run_request(host, "restore", database, restore_point, notify)
-    if not outcome["ok"]:
-        raise restore_error(host, database, outcome["why"])
-    if serve and (state := ssh_run(host, START_SCRATCH_SERVER.format(database)).strip()) != "active":
-        raise restore_error(host, database, f"the server for the restored data is {state}")
-    result: dict[str, Any] = outcome["result"]
-    return result
-
-
 def discard(workspace: Workspace, request: RestoreRequest) -> RestoreResult:
     """Stop the separate instance that `restore` started on a backup node, and delete the instance's data."""
     host, database = (
@@ -224,11 +198,4 @@ def only_database(names: tuple[str, ...]) -> str:
         why=f"there are several databases: {', '.join(names)}",
         hint="name one of them",
         code=Exit.USAGE,
-    )
-
-
-def restore_error(host: Host, database: str, reason: str) -> ClusterError:
-    """Return the error for a failed restore."""
-    return ClusterError(
-        f"{database} was not restored", where=host.name, why=reason, hint="the running database was not changed"
     )

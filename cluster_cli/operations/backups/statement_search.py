@@ -9,7 +9,7 @@ from cluster_cli.base.caller import tell
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.host import Host
 from cluster_cli.control.backup_nodes import fetch_binlogs, selected_databases
-from cluster_cli.operations.backups.requests import REQUESTS_DIR, run_request
+from cluster_cli.control.database.restore.requests import REQUESTS_DIR, run_request
 from cluster_cli.operations.backups.restoring import (
     RestoreRequest,
     RestoreResult,

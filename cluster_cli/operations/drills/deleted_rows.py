@@ -11,11 +11,12 @@ from cluster_cli.contract.host import Host
 from cluster_cli.control.database.active_site import active_site
 from cluster_cli.control.database.drill.schema import SCHEMA
 from cluster_cli.control.database.live import CLIENTS, LiveDatabase
+from cluster_cli.control.database.restore.scratch import restore_to_scratch
 from cluster_cli.control.database.shell import find_writer
 from cluster_cli.control.faults import ROWS_DELETED, FaultError, ImpossibleFaultError, Victim
 from cluster_cli.nodes import ssh
 from cluster_cli.operations.backups.one_table import sql_client
-from cluster_cli.operations.backups.restoring import RestoreRequest, node_request, restore_to_scratch
+from cluster_cli.operations.backups.restoring import RestoreRequest, node_request
 from cluster_cli.operations.backups.statement_search import search_statements
 from cluster_cli.operations.drills.catalogue import Drill
 from cluster_cli.operations.drills.guard import Guard

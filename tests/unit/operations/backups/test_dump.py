@@ -17,6 +17,13 @@ import pytest
 from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.base.events import Event
 from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.restore.dump_stream import (
+    TRAILER,
+    ReceivedDump,
+    atomic_file,
+    dump_program,
+    receive,
+)
 from cluster_cli.operations.backups.dump import (
     DumpResult,
     dump_command,
@@ -28,7 +35,6 @@ from cluster_cli.operations.backups.dump import (
     selected_tables,
     suitable_nodes,
 )
-from cluster_cli.operations.backups.dump_stream import TRAILER, ReceivedDump, atomic_file, dump_program, receive
 from cluster_cli.runs.run import Run
 from tests.unit.control.database.test_operation import TOPOLOGY, FakeDatabase, synced
 

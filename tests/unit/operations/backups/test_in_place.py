@@ -8,9 +8,9 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.database.live import LiveDatabase
+from cluster_cli.control.database.restore.stages import release_series
 from cluster_cli.operations.backups import in_place
 from cluster_cli.operations.backups.restoring import RestoreRequest
-from cluster_cli.operations.backups.stages import release_series
 from cluster_cli.render.workspace import Workspace
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note

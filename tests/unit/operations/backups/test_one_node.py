@@ -16,10 +16,11 @@ import pytest
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.commands.restore import target_and_source
 from cluster_cli.control.database.fence_file import refuse_during_restore
+from cluster_cli.control.database.restore import one_node_stages
+from cluster_cli.control.database.restore.stages import Job, Stage
 from cluster_cli.control.database.restored_position import RestoredPosition
-from cluster_cli.operations.backups import one_node, one_node_stages
+from cluster_cli.operations.backups import one_node
 from cluster_cli.operations.backups.restoring import RestoreRequest
-from cluster_cli.operations.backups.stages import Job, Stage
 from cluster_cli.render.load import parse
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note

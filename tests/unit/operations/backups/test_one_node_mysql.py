@@ -18,9 +18,9 @@ from cluster_cli.control.database import exchange
 from cluster_cli.control.database import readmit as readmission
 from cluster_cli.control.database.group_replication import login, readmit
 from cluster_cli.control.database.replication import readmit as replication
+from cluster_cli.control.database.restore import one_node_stages
+from cluster_cli.control.database.restore.stages import Job, Stage
 from cluster_cli.control.database.restored_position import RestoredPosition
-from cluster_cli.operations.backups import one_node_stages
-from cluster_cli.operations.backups.stages import Job, Stage
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.replication_node import NodeState
 from cluster_cli.services.database.restore_note import Note

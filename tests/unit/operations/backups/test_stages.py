@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from cluster_cli.control.database.modes import get_mode
-from cluster_cli.operations.backups import stages
+from cluster_cli.control.database.restore import stages
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note
 from cluster_node.mysql.gtid_sets import GtidSet

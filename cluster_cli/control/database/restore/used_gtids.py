@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from cluster_cli.control.backup_nodes import backup_nodes, list_backups
 from cluster_cli.control.database.live import LiveDatabase
-from cluster_cli.operations.backups import gtid_numbers
+from cluster_cli.control.database.restore import gtid_numbers
 from cluster_cli.services.database.sql import MARIADB_COMMAND
 from cluster_cli.topology.names import domain_id
 from cluster_node.mysql.gtid_sets import GtidSet

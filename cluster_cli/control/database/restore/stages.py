@@ -26,10 +26,10 @@ from cluster_cli.control.database.exchange import data_states, run_step, run_ste
 from cluster_cli.control.database.fence_file import is_fenced, remove_fence, write_fence
 from cluster_cli.control.database.live import LiveDatabase
 from cluster_cli.control.database.modes import get_mode
+from cluster_cli.control.database.restore.gtid_numbers import MILLION
+from cluster_cli.control.database.restore.scratch import NodeRequest, restore_to_scratch
+from cluster_cli.control.database.restore.used_gtids import next_sequence, used_gtids
 from cluster_cli.control.database.restored_position import RestoredPosition
-from cluster_cli.operations.backups.gtid_numbers import MILLION
-from cluster_cli.operations.backups.restoring import NodeRequest, restore_to_scratch
-from cluster_cli.operations.backups.used_gtids import next_sequence, used_gtids
 from cluster_cli.runs.run import Run
 from cluster_cli.services.database import restore_note as notes
 from cluster_cli.services.database.restore_note import Note

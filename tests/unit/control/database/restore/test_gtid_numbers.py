@@ -1,6 +1,6 @@
 """The GTIDs that are assigned after a restore never reuse a transaction number."""
 
-from cluster_cli.operations.backups import gtid_numbers
+from cluster_cli.control.database.restore import gtid_numbers
 from cluster_node.mysql.gtid_sets import GtidSet
 
 A, B = "3e11fa47-71ca-11e1-9e33-c80aa9429562", "99999999-2222-3333-4444-555555555555"

@@ -7,8 +7,8 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control import backup_nodes
+from cluster_cli.control.database.restore import requests
 from cluster_cli.nodes import ssh
-from cluster_cli.operations.backups import requests
 
 HOST: Any = type("Host", (), {"name": "bak1"})()
 OLD, NEW = {"at": "2026-10-27 12:00:00"}, {"at": "2026-11-27 13:03:27"}

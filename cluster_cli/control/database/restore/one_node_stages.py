@@ -11,9 +11,9 @@ from cluster_cli.control.backup_nodes import run_unit
 from cluster_cli.control.database import exchange, readmit
 from cluster_cli.control.database.exchange import run_step
 from cluster_cli.control.database.modes import get_mode
+from cluster_cli.control.database.restore.scratch import restore_to_scratch
+from cluster_cli.control.database.restore.stages import ENGINE_NAMES, Job, Stage, any_replaced, refuse_older_server
 from cluster_cli.control.database.restored_position import RestoredPosition
-from cluster_cli.operations.backups.restoring import restore_to_scratch
-from cluster_cli.operations.backups.stages import ENGINE_NAMES, Job, Stage, any_replaced, refuse_older_server
 from cluster_cli.services.database import restore_note as notes
 
 

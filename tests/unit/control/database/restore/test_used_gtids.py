@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from cluster_cli.operations.backups import used_gtids
+from cluster_cli.control.database.restore import used_gtids
 
 A = "3e11fa47-71ca-11e1-9e33-c80aa9429562"
 
