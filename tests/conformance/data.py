@@ -5,6 +5,7 @@ This is the only code of the suite that knows a service. Each service with repli
 
 import subprocess
 from abc import ABC, abstractmethod
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from cluster_cli.contract.members import Members
@@ -36,6 +37,10 @@ class Data(ABC):
     @abstractmethod
     def read(self, node: str) -> str:
         """Return a text that contains the value as a node has it."""
+
+    def is_on_disk(self, node: str, value: str, folders: Iterable[str]) -> bool:
+        """Return whether a node still has a value, although the service is stopped."""
+        return bool(self.stack.on(node, f"grep -rlsF {value} {' '.join(folders)} /dev/null; true"))
 
     def secret(self, name: str) -> str:
         """Return a password of the cluster."""
@@ -136,6 +141,30 @@ class KubernetesData(Data):
         )
 
 
+class DrbdData(Data):
+    """The group of Pacemaker has the name of its DRBD resource."""
+
+    FOLDER, DISK = "/var/www/html", "/dev/disk/by-id/lab-data"
+
+    def write(self, value: str) -> None:
+        self.where_mounted(f"echo {value} > {self.FOLDER}/test")
+
+    def read(self, node: str) -> str:
+        """Read the disk below DRBD, because a secondary cannot mount it. Freezing empties the journal."""
+        self.where_mounted(f"fsfreeze -f {self.FOLDER} && fsfreeze -u {self.FOLDER}")
+        return self.from_disk(node)
+
+    def is_on_disk(self, node: str, value: str, folders: Iterable[str]) -> bool:
+        return value in self.from_disk(node)
+
+    def from_disk(self, node: str) -> str:
+        return self.stack.on(node, f"blockdev --flushbufs {self.DISK}; debugfs -c -R 'cat /test' {self.DISK}")
+
+    def where_mounted(self, command: str) -> None:
+        for node in self.members.nodes:
+            self.stack.on(node, f"if mountpoint -q {self.FOLDER}; then {command}; fi")
+
+
 DATA: dict[str, type[Data]] = {  # by the name of the service
     "database": DatabaseData,
     "caches": CacheData,
@@ -143,4 +172,5 @@ DATA: dict[str, type[Data]] = {  # by the name of the service
     "shares": ShareData,
     "hadoop": HadoopData,
     "kubernetes": KubernetesData,
+    "pacemaker": DrbdData,
 }

@@ -47,6 +47,12 @@ class Example:
         by_service = (roles_by_node(self.topology, service) for service in self.services)
         return frozenset(role.name for by_node in by_service for roles in by_node.values() for role in roles)
 
+    @property
+    def has_own_kernels(self) -> bool:
+        """Return whether a node needs a kernel of its own, which makes the lab slow and leaves it no firewall."""
+        needs = (need for service in SERVICES for need in service.kernels(self.topology))
+        return any(need.nodes and not need.works_in_container for need in needs)
+
 
 def examples() -> dict[str, Example]:
     """Return all examples by name."""

@@ -204,8 +204,7 @@ def test_its_data_stays_when_it_is_removed(lab: Lab, subject: Subject) -> None:
     if not subject.replicated:
         pytest.skip("it declares no members with replicas")
     lab.once("remove", lab.remove_services)
-    folders = " ".join(subject.service.data_folders)
     for group in subject.replicated:
+        data, value = lab.data(subject, group), lab.values[group.name]
         for node in group.nodes:
-            files = lab.stack.on(node, f"grep -rlsF {lab.values[group.name]} {folders} /dev/null; true")
-            assert files, f"{node} no longer has the data of {group.title} in {folders}"
+            assert data.is_on_disk(node, value, subject.service.data_folders), f"{node} lost {group.title}"

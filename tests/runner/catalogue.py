@@ -7,6 +7,7 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import cache
 
+from cluster_cli.providers.containers.image import TEST_IMAGE_VARIABLE
 from tests.conformance.edits import edits_by_example
 from tests.conformance.examples import examples
 from tests.e2e.support.variants import VARIABLE
@@ -78,30 +79,33 @@ def conformance() -> Iterator[Group]:
     access = relative(sorted(ROOT.glob(f"{ACCESS}/*.py")))
     for example in examples().values():
         name, services = f"conformance/{example.name}", [service.name for service in example.services]
+        when = When.DRILL if example.has_own_kernels else When.CHANGED
         argv = (*PYTEST, STEPS, "--example", example.name, "-k")
         group = Group(
             name,
-            When.CORE if name in CORE else When.CHANGED,
+            When.CORE if name in CORE else when,
             (*argv, f"not ({' or '.join((EDIT_STEP, *UPGRADE_STEPS))})"),
             f"The services {', '.join(services)}.",
             (*suite, *relative([example.path]), *services, *example.roles, *declared_owners().get(name, ())),
             tuple(file for file in suite if "/test_" in file),
             needs=tuple(NEEDS.findall(example.path.read_text())),
             is_heavy="\n# Heavy: " in example.path.read_text(),
+            env={TEST_IMAGE_VARIABLE: ""} if example.has_own_kernels else {},  # it would only enlarge the disks
         )
         yield group
-        yield replace(
-            group,
-            name=f"access/{example.name}",
-            when=When.CHANGED,
-            argv=(*PYTEST, ACCESS, "--example", example.name),
-            owns=(*group.owns, *access),
-            tests=tuple(file for file in access if "/test_" in file),
-        )
+        if example.topology.firewall.enabled:
+            yield replace(
+                group,
+                name=f"access/{example.name}",
+                when=When.CHANGED,
+                argv=(*PYTEST, ACCESS, "--example", example.name),
+                owns=(*group.owns, *access),
+                tests=tuple(file for file in access if "/test_" in file),
+            )
         yield replace(
             group,
             name=f"upgrades/{example.name}",
-            when=When.CHANGED,
+            when=when,
             argv=(*argv, " or ".join((*FIRST_STEPS, *UPGRADE_STEPS))),
             owns=(*group.owns, "cluster_cli/operations/rolling/*", "cluster_cli/operations/upgrade/*"),
         )

@@ -68,6 +68,7 @@ e2e/former_accounts: [caches, redis, cluster_node/database/*, former_accounts, P
 e2e/full_template: [cluster_cli/templates/topologies/full.yml]
 e2e/hadoop: [hadoop]
 e2e/shared_nodes: [cluster_cli/services/spark/network.py, cluster_cli/services/coordination/engines.py, roles/opensearch/templates/*]
+e2e/templates: [cluster_cli/templates/topologies/*]
 e2e/ipsec: [ipsec, cluster_cli/contract/tunnels.py]
 e2e/kernel_firewalls: [ipsec, cluster_cli/services/firewall/variables.py, roles/firewall/templates/*]
 e2e/hadoop_data: [hadoop]

@@ -96,7 +96,8 @@ def service_rows(record: Mapping[str, Pass]) -> Iterator[str]:
             systems += "".join(f", with {text}" for text in SOFTWARE.findall(example.path.read_text()))
             last_pass = cell(record.get(f"conformance/{example.name}"))
             edits = cell(record.get(f"edits/{example.name}")) * (example.name in edits_by_example(service.name))
-            others = " | ".join(cell(record.get(f"{kind}/{example.name}")) for kind in ("access", "upgrades"))
+            access = cell(record.get(f"access/{example.name}")) * example.topology.firewall.enabled
+            others = f"{access} | {cell(record.get(f'upgrades/{example.name}'))}"
             yield f"| `{service.name}` | {roles} | {systems} | {link} | {last_pass} | {edits} | {others} |\n"
 
 

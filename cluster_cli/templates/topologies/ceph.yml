@@ -44,3 +44,5 @@ shares:
   uploads:
     engine: cephfs
     mount: {path: /srv/uploads, nodes: [app]}
+
+slo: {outage: 45s, failed_requests: 100} # for drills; Ceph waits for `failure_timeout`

@@ -32,3 +32,5 @@ pacemaker:
       address: "{net}.100"
       service: nginx
       ports: [80]
+
+slo: {outage: 60s, failed_requests: 100} # for drills; the group is down until its node is fenced

@@ -47,3 +47,5 @@ hadoop:
     yarn.app.mapreduce.am.command-opts: -Xmx256m
     mapreduce.map.memory.mb: 512
     mapreduce.reduce.memory.mb: 512
+
+slo: {outage: 60s, failed_requests: 100} # for drills; the standbys first wait for a silent node

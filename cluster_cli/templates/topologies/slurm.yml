@@ -54,3 +54,5 @@ slurm:
   users:
     researcher: {uid: 20001} # add `keys: [ssh-ed25519 AAAA...]` for logins
   # gpu_driver: true # installs Debian's driver for NVIDIA cards, and reboots those nodes
+
+slo: {outage: 60s, failed_requests: 100} # for drills; the other controller waits for `takeover_after`

@@ -35,3 +35,5 @@ spark:
   worker_memory: 2g
   job_settings:
     spark.sql.shuffle.partitions: 8
+
+slo: {outage: 45s, failed_requests: 100} # for drills; the other master waits for ZooKeeper's session

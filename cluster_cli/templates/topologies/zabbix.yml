@@ -43,3 +43,5 @@ zabbix:
   server: {nodes: [zbx1, zbx2], database: main, through: edge, failover_delay: 10s}
   # If you already have a Zabbix, write this instead of `server`. The nodes then get only agents.
   # existing: {url: https://zabbix.example.com, token: zabbix_token, addresses: [192.0.2.10]}
+
+slo: {outage: 45s, failed_requests: 100} # for drills; a standby waits for `failover_delay`

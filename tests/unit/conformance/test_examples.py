@@ -25,15 +25,6 @@ def engines() -> Iterator[tuple[str, str]]:
 
 def test_every_role_of_every_service_is_tested() -> None:
     tested = {role for example in EXAMPLES for role in example.roles}
-    tested |= {
-        "drbd",
-        "ipsec",
-        "lvs",
-        "lvs_server",
-        "mounts",
-        "san",
-        "san_target",
-    }  # by drills in tests/e2e, because their nodes are too slow for the suite
     assert {role for service in SERVICES for role in service.roles} - tested == {"selinux"}  # needs EL
 
 
@@ -46,8 +37,8 @@ def test_every_engine_is_tested() -> None:
         for entry in getattr(subject.topology, section).values()
     }
     assert ("caches", "valkey") in used
-    # See tests/e2e/test_lvs.py. A share in Ceph has no listener of its own; the example `ceph` has one.
-    assert {*engines()} - used == {("load_balancers", "lvs"), ("shares", "cephfs")}
+    # A share in Ceph has no listener of its own; the example `ceph` has one.
+    assert {*engines()} - used == {("shares", "cephfs")}
 
 
 @pytest.mark.parametrize("subject", SUBJECTS, ids=str)
