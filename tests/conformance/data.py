@@ -154,7 +154,7 @@ class DrbdData(Data):
         self.where_mounted(f"fsfreeze -f {self.FOLDER} && fsfreeze -u {self.FOLDER}")
         return self.from_disk(node)
 
-    def is_on_disk(self, node: str, value: str, folders: Iterable[str]) -> bool:
+    def is_on_disk(self, node: str, value: str, _: Iterable[str]) -> bool:
         return value in self.from_disk(node)
 
     def from_disk(self, node: str) -> str:
