@@ -34,12 +34,14 @@ class ClientControl:
     Attributes:
         host: The node that runs the clients that declare no nodes; None for this machine.
         mark: A random text that keeps the entries of different drills apart.
+        on_twin: Whether the cluster is thrown away afterwards. Nothing then removes the entries after a time limit.
     """
 
     workspace: Workspace
     client: DrillClient
     host: Host | None = None
     mark: str = field(default_factory=lambda: token_hex(4))
+    on_twin: bool = False
 
     def settings(self) -> Settings:
         """Return the settings for the client's program, with the secrets and the root certificate."""

@@ -2,7 +2,7 @@
 
 import time
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.control.drill_client import ClientControl, control_of
@@ -60,7 +60,7 @@ def processes(controls: Sequence[ClientControl]) -> Iterator[ClientProcess]:
 def under_clients[T](before: Workspace, change: Callable[[], T]) -> tuple[T, Noticed]:
     """Make a change while the clients of the old topology run. Return its result, and what they noticed."""
     declared = all_clients(before.topology)
-    controls = [control_of(before, client) for client in declared]
+    controls = [replace(control_of(before, client), on_twin=True) for client in declared]
     with Clients(list(processes(controls))) as clients:
         unmeasured = clients.failed_from_the_start(max((client.start_seconds for client in declared), default=0))
         time.sleep(USUAL_SECONDS)

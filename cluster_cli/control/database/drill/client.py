@@ -28,7 +28,8 @@ class DrillControl(ClientControl):
     def prepare(self) -> Settings:
         """Create the schema and the user. Without a load balancer, the client tries the nodes in turn."""
         live, password = active_site(self.sites()[0]), mysql_password()
-        remove_rows_later(live)
+        if not self.on_twin:  # a rehearsal can outlast the timer
+            remove_rows_later(live)
         live.query(find_writer(live), CREATE_SQL.format(password=password), seconds=30)
         addresses = self.client.settings["addresses"] or [live.address(node) for node in live.nodes]
         return self.settings() | {"addresses": addresses, "user": ACCOUNT, "password": password, "schema": SCHEMA}
