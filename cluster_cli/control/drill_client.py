@@ -34,7 +34,7 @@ class ClientControl:
     Attributes:
         host: The node that runs the clients that declare no nodes; None for this machine.
         mark: A random text that keeps the entries of different drills apart.
-        on_twin: Whether the cluster is thrown away afterwards. Nothing then removes the entries after a time limit.
+        on_twin: Whether the cluster is thrown away afterwards. No timer then removes the entries.
     """
 
     workspace: Workspace
