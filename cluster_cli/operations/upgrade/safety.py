@@ -62,7 +62,8 @@ def unhealthy_reasons(topology: Topology, document: Document, node: str) -> Iter
     for group in cluster_of(topology).members():
         # skip load-balanced services: the node is still drained, so it cannot be serving them yet
         is_drained = group.balanced or (group.drained_by and document["nodes"][node]["drained"])
-        if node in group.nodes and group.needed and not is_drained:
+        has_check = group.needed or group.is_healthy is not is_node_healthy
+        if node in group.nodes and has_check and not is_drained:
             if not group.is_healthy(document, node):
                 yield f"it does not serve {group.title} yet"
             elif group.backlog(document):
