@@ -46,6 +46,7 @@ class DrillClient:
             entries. Its class `DrillControl` extends `ClientControl` of drill_client.py.
         balancer: The load balancer through which the client connects; empty if there is none.
         servers: The servers of other services that answer the client's requests, as (node, port).
+        bypassed_on: The nodes that have the client's address themselves, and so would answer their own requests.
     """
 
     name: str
@@ -64,6 +65,7 @@ class DrillClient:
     control: str = ""
     balancer: str = ""
     servers: tuple[tuple[str, int], ...] = ()
+    bypassed_on: tuple[str, ...] = ()
 
     def uses(self, target: "DrillTarget") -> bool:
         """Return whether this client's results show if a target has survived a fault."""

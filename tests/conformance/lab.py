@@ -34,6 +34,15 @@ MACHINE_SECTIONS = ("name", "provider", "lab", "network", "networks", "ssh", "no
 Result = TypeVar("Result")
 
 
+class StackOfGuests(Stack):
+    """A lab with nodes that have their own kernel, and that are therefore not their containers."""
+
+    def on(self, node: str, command: str, seconds: float = 300) -> str:
+        result = self.lab.exec(node, ["sh", "-c", command], timeout=seconds)
+        assert result.returncode == 0, result
+        return str(result.stdout)
+
+
 @dataclass
 class Lab:
     """A running example."""
@@ -109,7 +118,7 @@ class Lab:
     def _drill(self, drill: Drill, node: str) -> dict[str, Any]:
         seconds = min(MAX_SECONDS, FAULT_SECONDS + 2 * drill.target.takeover_seconds)
         options = ["--node", node, "--seconds", str(seconds), *(["--force"] if drill.needs_force else [])]
-        options += ["--clients-on", client_node(self.example.topology, node)]
+        options += client_options(self.example.topology, node)
         done = cluster("drill", drill.name, *options, "-C", self.stack.folder, "-o", "json", timeout=TIMEOUT)
         print(f"cluster drill {drill.name} on {node}: exit {done.code} after {done.seconds:.0f} s", flush=True)
         assert "drills" in done.json, done
@@ -144,9 +153,8 @@ class Lab:
         self.settle()
         path = self.stack.folder / "topology.yml"
         sections = yaml.safe_load(path.read_text())
-        path.write_text(
-            yaml.safe_dump({key: sections[key] for key in MACHINE_SECTIONS if key in sections}, sort_keys=False)
-        )
+        kept = (*MACHINE_SECTIONS, *["firewall"] * self.example.has_own_kernels)  # or their kernels would change
+        path.write_text(yaml.safe_dump({key: sections[key] for key in kept if key in sections}, sort_keys=False))
         self.run("up", "--yes", "--no-verify", "--accept-loss", "all")
 
 
@@ -164,11 +172,13 @@ def victim(target: DrillTarget, status: Document) -> str:
     return target.active_node(status) or target.nodes[0]
 
 
-def client_node(topology: Topology, lost: str) -> str:
-    """Return a node that can run the clients of a drill. Firewalls keep this machine away from most services."""
+def client_options(topology: Topology, lost: str) -> list[str]:
+    """Return the options that name a node for a drill's clients, because firewalls keep this machine away."""
+    if not topology.firewall.enabled:
+        return []
     clients = [client for drill in node_losses(topology) for client in drill.target.clients]
     able = (node for node in topology.nodes if all(node in (item.driver_nodes or [node]) for item in clients))
-    return [node for node in able if node != lost][-1]
+    return ["--clients-on", [node for node in able if node != lost][-1]]
 
 
 @contextmanager
@@ -186,6 +196,7 @@ def running(example: Example, folder: Path, system: System) -> Iterator[Lab]:
             assert stack.first.code == 0, stack.first
         else:
             stack = labs.enter_context(running_lab(folder, text))
+            stack = StackOfGuests(stack.folder, stack.first) if example.has_own_kernels else stack
         report(f"{example.name}: first `up`", stack.first.seconds, "s")
         yield Lab(example, stack, machines)
 

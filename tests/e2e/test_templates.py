@@ -6,7 +6,7 @@ import pytest
 from cluster_cli.providers.containers.image import TEST_IMAGE_VARIABLE
 from cluster_cli.render.load import parse
 from cluster_cli.topology.templates import render_template
-from tests.conformance.lab import client_node, victim
+from tests.conformance.lab import client_options, victim
 from tests.conformance.subject import node_losses
 
 from .conftest import running_lab
@@ -42,5 +42,5 @@ def test_it_survives_the_loss_of_a_node(name, tmp_path, monkeypatch):
         for loss in losses:
             lab.settle(900)
             node = victim(loss.target, lab.status())
-            done = drill(lab, loss.name, "--node", node, "--clients-on", client_node(topology, node))
+            done = drill(lab, loss.name, "--node", node, *client_options(topology, node))
             assert [(row["verdict"], row["reasons"]) for row in done.json["drills"]] == [("passed", [])], done

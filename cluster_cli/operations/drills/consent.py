@@ -41,9 +41,13 @@ def refuse_unrunnable(selected: Sequence[Drill], *, force: bool) -> None:
             )
 
 
-def refuse_without_driver(topology: Topology, node: str) -> None:
-    """Raise ClusterError (exit 2) if a node lacks a driver that a test client needs."""
+def refuse_unfit_client_node(topology: Topology, node: str) -> None:
+    """Raise ClusterError (exit 2) if a node lacks a driver that a test client needs, or would measure nothing."""
     for client in all_clients(topology):
+        if node in client.bypassed_on:
+            reason = "it has that address itself, so it would answer its own requests during any fault"
+            hint = "use a node that is not behind the load balancer, or leave out --clients-on"
+            raise ClusterError(f"{node} cannot measure {client.name}", why=reason, hint=hint, code=Exit.USAGE)
         if client.driver_nodes and node not in client.driver_nodes:
             kind = client.name.split()[0]
             reason = f"only {kind} nodes have the Python {kind} driver"

@@ -10,9 +10,9 @@ from cluster_cli.operations.drills.alerts import min_detectable_seconds
 from cluster_cli.operations.drills.cause import Settings
 from cluster_cli.operations.drills.consent import (
     confirm_drills,
+    refuse_unfit_client_node,
     refuse_unhealthy,
     refuse_unrunnable,
-    refuse_without_driver,
 )
 from cluster_cli.operations.drills.limits import DEFAULT_SECONDS, MAX_SECONDS
 from cluster_cli.operations.drills.series import HTML_FILE, run_all
@@ -72,7 +72,7 @@ def run_drills(workspace: Workspace, request: DrillRequest) -> Measured:
         raise ClusterError(message, hint="keep one of them, and remove the others", code=Exit.USAGE)
     host = workspace.host(request.clients_on) if request.clients_on else None
     if host:
-        refuse_without_driver(workspace.topology, host.name)
+        refuse_unfit_client_node(workspace.topology, host.name)
     seed = SystemRandom().randrange(SEED_LIMIT) if request.seed is None else request.seed
     for service, gap in cluster_of(workspace.topology).gaps("drills").items():
         if service in {name.partition("/")[0] for name in request.names}:

@@ -10,6 +10,7 @@ from cluster_cli.topology.addresses import address_texts
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.frontends import Frontend
 from cluster_cli.topology.load_balancers import LoadBalancer
+from cluster_cli.topology.lvs import virtual_services
 from cluster_cli.topology.model import Topology
 
 INTERVAL, MAX_INTERVAL = 0.05, 0.25  # seconds between two requests; longer pauses would look like outages
@@ -34,7 +35,13 @@ def clients(topology: Topology, name: str) -> Iterator[DrillClient]:
         for address in [str(frontend.address)] if frontend.address else addresses:
             settings = {"host": requested_host(frontend, address), "every": interval or INTERVAL}
             client = web_client(f"{name}/{key}", scheme(frontend), address, frontend.bind, **settings)
-            yield replace(client, balancer=name, servers=servers)
+            yield replace(client, balancer=name, servers=servers, bypassed_on=real_servers(topology, address))
+
+
+def real_servers(topology: Topology, address: str) -> tuple[str, ...]:
+    """Return the nodes behind LVS that have a virtual IP on an interface of their own."""
+    services = (it for it in virtual_services(topology) if str(it.vip.address) == address)
+    return tuple(node for it in services if it.backend.forwarding != "nat" for node, _ in it.backend.node_ports)
 
 
 def requested_host(frontend: Frontend, address: str) -> str:

@@ -7,9 +7,10 @@ import pytest
 
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.operations.drills.catalogue import Drill, list_drills, select_drills
-from cluster_cli.operations.drills.consent import confirm_drills, refuse_without_driver
+from cluster_cli.operations.drills.consent import confirm_drills, refuse_unfit_client_node
 from cluster_cli.render.load import parse
 from cluster_cli.render.workspace import Workspace
+from tests.conformance.examples import examples
 
 TOPOLOGY = """
 name: shop
@@ -28,9 +29,9 @@ def workspace_and_drills() -> tuple[Workspace, list[Drill]]:
 
 def test_database_clients_need_a_node_with_the_driver() -> None:
     topology = parse(TOPOLOGY.replace("c: {", "web1: {address: 10.0.0.4}, c: {"))
-    refuse_without_driver(topology, "b")
+    refuse_unfit_client_node(topology, "b")
     with pytest.raises(ClusterError, match="web1 cannot run database clients") as caught:
-        refuse_without_driver(topology, "web1")
+        refuse_unfit_client_node(topology, "web1")
     assert "--clients-on a" in caught.value.hint
 
 
@@ -52,3 +53,10 @@ def test_a_drill_needs_a_confirmation_without_a_window() -> None:
     topology = parse(TOPOLOGY.partition("slo:")[0])
     with pytest.raises(ClusterError, match="nothing was done"):
         confirm_drills(Workspace(topology, None), workspace_and_drills()[1], force=False, yes=False)  # type: ignore[arg-type]
+
+
+def test_a_real_server_of_lvs_cannot_run_the_clients():
+    topology = examples()["lvs"].topology
+    refuse_unfit_client_node(topology, "lb2")
+    with pytest.raises(ClusterError, match="web2 cannot measure edge/shop"):
+        refuse_unfit_client_node(topology, "web2")
