@@ -5,8 +5,10 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from cluster_cli.base.errors import ClusterError
+from cluster_cli.contract.drills import DrillClient
+from cluster_cli.contract.host import Host
 from cluster_cli.control.drill_client import ClientControl, control_of
-from cluster_cli.operations.drills.catalogue import all_clients
+from cluster_cli.operations.drills.catalogue import all_clients, all_targets
 from cluster_cli.operations.drills.clients import ClientProcess, Clients, Result
 from cluster_cli.operations.drills.declared_clients import read_entries
 from cluster_cli.operations.drills.measures import ClientMeasurement, measure_client
@@ -44,12 +46,22 @@ def with_new_statuses_failed(results: Sequence[Result], began: float) -> list[Re
     ]
 
 
+def place_of(workspace: Workspace, client: DrillClient) -> Host | None:
+    """Return a node for a client of data that passes no load balancer. The firewall admits only nodes there."""
+    if client.nodes or client.balancer or not client.writes:
+        return None
+    targets = (it for it in all_targets(workspace.topology) if client.uses(it))
+    return workspace.host(next(targets).nodes[0])
+
+
 def processes(controls: Sequence[ClientControl]) -> Iterator[ClientProcess]:
     """Yield one process for the clients on this machine, and one for each node of the others."""
     ready = [(control, control.prepare()) for control in controls]
-    if here := [settings for control, settings in ready if not control.client.nodes]:
+    if here := [settings for control, settings in ready if not (control.client.nodes or control.host)]:
         yield ClientProcess(here)
     for control, settings in ready:
+        if control.host:
+            yield ClientProcess([settings], control.host)
         follows = control.client.follows_service
         for node in control.client.nodes if follows else control.client.nodes[:1]:
             yield ClientProcess(
@@ -60,7 +72,7 @@ def processes(controls: Sequence[ClientControl]) -> Iterator[ClientProcess]:
 def under_clients[T](before: Workspace, change: Callable[[], T]) -> tuple[T, Noticed]:
     """Make a change while the clients of the old topology run. Return its result, and what they noticed."""
     declared = all_clients(before.topology)
-    controls = [replace(control_of(before, client), on_twin=True) for client in declared]
+    controls = [replace(control_of(before, client, place_of(before, client)), on_twin=True) for client in declared]
     with Clients(list(processes(controls))) as clients:
         unmeasured = clients.failed_from_the_start(max((client.start_seconds for client in declared), default=0))
         time.sleep(USUAL_SECONDS)
