@@ -1,6 +1,7 @@
 # A group of Pacemaker whose files are on DRBD.
 # Services: pacemaker
 # Software: user-mode-linux, without the firewall
+# Heavy: nodes with their own kernel
 name: c-drbd
 provider: podman
 network: {subnet: 10.89.23.0/24, trusted: true}

@@ -1,6 +1,7 @@
 # Two directors of LVS with their own kernel, and two web servers behind them by direct routing.
 # Services: load_balancer lvs_server
 # Software: user-mode-linux, without the firewall
+# Heavy: nodes with their own kernel
 name: c-lvs
 provider: podman
 network: {subnet: 10.89.22.0/24}

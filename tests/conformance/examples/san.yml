@@ -1,6 +1,7 @@
 # A node that mounts a LUN over two paths. The target keeps the LUN on a disk of its own.
 # Services: san mounts ipsec
 # Software: user-mode-linux, without the firewall
+# Heavy: nodes with their own kernel
 name: c-san
 provider: podman
 network: {subnet: 10.89.24.0/25}
