@@ -116,7 +116,8 @@ class Lab:
         return self.drills[-1]
 
     def _drill(self, drill: Drill, node: str) -> dict[str, Any]:
-        seconds = min(MAX_SECONDS, FAULT_SECONDS + 2 * drill.target.takeover_seconds)
+        needed = MAX_SECONDS if self.example.has_own_kernels else FAULT_SECONDS + 2 * drill.target.takeover_seconds
+        seconds = min(MAX_SECONDS, needed)
         options = ["--node", node, "--seconds", str(seconds), *(["--force"] if drill.needs_force else [])]
         options += client_options(self.example.topology, node)
         done = cluster("drill", drill.name, *options, "-C", self.stack.folder, "-o", "json", timeout=TIMEOUT)

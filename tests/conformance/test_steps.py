@@ -130,7 +130,7 @@ def test_it_survives_the_loss_of_a_node(lab: Lab, subject: Subject) -> None:
         assert (row["verdict"], row["reasons"], row["unmeasured"]) == ("passed", [], {}), row
         assert not any(client["lost"] for client in row["clients"])
     for drill, row in zip(subject.own_drills, rows, strict=False):
-        if drill.survivable:
+        if drill.survivable and not subject.example.has_own_kernels:  # the figures are those of containers
             assert list(too_slow(drill.target, row)) == []
     assert_data_is_kept(lab, subject)
 

@@ -16,7 +16,6 @@ system: {packages: [nginx-light]}
 pacemaker:
   nodes: [n1, n2]
   quorum_device: q1
-  token: 5s
   fencing: {ipmi: {}}
   drbd:
     web: {nodes: [n1, n2], disk: /dev/disk/by-id/lab-data}
