@@ -109,13 +109,13 @@ DRBD:
   uses: user-mode-linux, with ext4. With the firewall, in QEMU, only the replication is tested.
   lacks:
     - "`cluster upgrade`"
-    - "`cluster node replace`"
+    - the template's own drill, because a takeover in user-mode-linux outlasts the longest fault
     - the loss of the secondary or of both nodes
     - failed fencing
     - a disk whose size is no multiple of 4 KiB, which only a file stands in for
     - a restart of Corosync
     - "`rejoin` of the primary"
-  awaits: {drill/drbd: a drain and the backup that needs no file set}
+  awaits: {drill/drbd: a drain and the backup that needs no file set, conformance/drbd: a replaced node}
 IPsec:
   page: firewall
   uses: The paths of a SAN, in user-mode-linux. DRBD and a SAN behind the firewall, in QEMU.
@@ -132,6 +132,7 @@ SAN:
     registers its members' keys. The test locks a node out by calling `fence_mpath` itself.
   lacks:
     - an existing array
+    - the template's own drill, as with DRBD
     - a lock-out at Pacemaker's request
     - a boot without the target
     - adding a LUN

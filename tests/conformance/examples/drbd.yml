@@ -8,7 +8,7 @@ network: {subnet: 10.89.23.0/24, trusted: true}
 firewall: {enabled: false}
 
 nodes:
-  n[1:2]: {disks: {data: {size: 128m}}}
+  n[1:2]: {kernel: own, disks: {data: {size: 128m}}}
   q1: {}
 
 system: {packages: [nginx-light]}

@@ -8,7 +8,7 @@ network: {subnet: 10.89.22.0/24}
 firewall: {enabled: false}
 
 nodes:
-  lb[1:2]: {memory: 512m}
+  lb[1:2]: {kernel: own, memory: 512m}
   web[1:2]: {}
 
 load_balancers:

@@ -9,8 +9,9 @@ networks: {storage: {subnet: 10.89.24.128/25}}
 firewall: {enabled: false}
 
 nodes:
-  n1: {}
+  n1: {kernel: own}
   t1:
+    kernel: own
     disks: {luns: {size: 512m}}
     mounts: {/var/lib/cluster-san: {disk: /dev/disk/by-id/lab-luns}}
   m1: {}
