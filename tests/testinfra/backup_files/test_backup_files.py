@@ -8,9 +8,8 @@ import units
 
 COLLECT = {
     "service": units.state("cluster-backup-files"),
-    "others": lambda node: copy_client.question(
-        "/etc/cluster/backup-files.json", f"/files?set={next(iter(node.vars['backup_files_sets']))}"
-    ),
+    # The server checks the client before the path. A real path would make a node that is a backup node send files.
+    "others": copy_client.question("/etc/cluster/backup-files.json", "/nothing"),
     "sandbox": sandbox.question("cluster-backup-files"),
     "capabilities": "grep CapEff /proc/$(systemctl show -P MainPID cluster-backup-files)/status",
     "exchange": lambda node: " && ".join(
@@ -30,9 +29,10 @@ def test_service_has_read_access_only(observed):
     sandbox.check_exposure(observed["sandbox"], MAX_EXPOSURE_SCORE)
 
 
-def test_only_backup_nodes_get_data(observed):
+def test_only_backup_nodes_get_data(node, observed):
     """A client without a certificate cannot connect. A node that is not a backup node gets status 403."""
-    assert observed["others"].stdout.split() == ["refused", "403"]
+    expected = "404" if node.name in node.vars["backup_files_askers"] else "403"
+    assert observed["others"].stdout.split() == ["refused", expected]
 
 
 def test_no_restore_is_unfinished(observed):
