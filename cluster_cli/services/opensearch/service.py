@@ -131,7 +131,7 @@ def members(topology: Topology) -> Iterator[Members]:
             nodes,
             needed=0 if is_alone else majority(nodes),
             is_healthy=is_member,
-            backlog=lambda document: int(STATUS.of(document)["health"] == "yellow"),
+            backlog=lambda document: int(STATUS.of(document)["health"] in ("yellow", "red")),  # red while it loads
             backlog_unit="index",
             impact=dict.fromkeys(nodes if is_alone else (), "searches read the receivers' files, which is slower"),
         )
