@@ -16,11 +16,10 @@ from cluster_cli.operations.nodes_in_use import unreachable_machines
 from cluster_cli.operations.rolling.changes import Options, Result, name_to_type, report_diff
 from cluster_cli.operations.rolling.new_machine import prepare_machine, refuse_invalid_settings
 from cluster_cli.operations.rolling.removal import report_remaining, uninstall
-from cluster_cli.operations.rolling.running_copy import wait_for_running_copy
+from cluster_cli.operations.rolling.running_copy import status_in_sync, wait_for_running_copy
 from cluster_cli.operations.rolling.timeline import Timeline, report_wait, warn_unapplied_changes
 from cluster_cli.operations.rolling.traffic import apply_unverified, open_drained_workspace
 from cluster_cli.operations.rolling.turns import NodeChange, change_nodes
-from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade import system_tables
 from cluster_cli.operations.upgrade.losses import data_only_on_node
 from cluster_cli.operations.upgrade.machine_settings import (
@@ -70,7 +69,7 @@ def replace_node(options: Replacement) -> Replaced:
     changed = prepare_settings_change(workspace, node, settings)
     if not options.dry:
         wait_for_running_copy(workspace, node, replacing=True)
-    document = gather(workspace.topology, workspace.inventory)
+    document = status_in_sync(workspace, node)
     refuse_needed_node(workspace.topology, document, node, replacing=True)
     if "release" in settings:
         refuse_older_software(workspace, document, node, settings["release"])

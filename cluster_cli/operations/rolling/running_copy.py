@@ -6,6 +6,7 @@ cluster cannot spare the node that receives it.
 
 import time
 
+from cluster_cli.contract.document import Document
 from cluster_cli.operations.rolling.timeline import report_wait
 from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.upgrade import progress
@@ -15,6 +16,7 @@ from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.workspace import Workspace
 
 PATIENCE_SECONDS = 60.0  # how long to wait if the node moves no data
+BACKLOG_SECONDS, BACKLOG_POLL_SECONDS = 60.0, 1.0
 
 
 def wait_for_running_copy(workspace: Workspace, node: str, *, replacing: bool) -> None:
@@ -37,3 +39,15 @@ def wait_for_running_copy(workspace: Workspace, node: str, *, replacing: bool) -
             deadline = time.monotonic() + PATIENCE_SECONDS
         report_wait(node, ", ".join(filter(None, ("waiting for its data to be copied", activity.describe()))))
         time.sleep(POLL_SECONDS)
+
+
+def status_in_sync(workspace: Workspace, node: str) -> Document:
+    """Return the status, preferably of a moment without a backlog. A write in progress can count as one."""
+    groups = [group for group in cluster_of(workspace.topology).members() if node in group.nodes and group.needed]
+    deadline = time.monotonic() + BACKLOG_SECONDS
+    while True:
+        document = gather(workspace.topology, workspace.inventory)
+        if not any(group.backlog(document) for group in groups) or time.monotonic() > deadline:
+            return document
+        report_wait(node, "waiting for the replicas to be in sync")
+        time.sleep(BACKLOG_POLL_SECONDS)

@@ -8,10 +8,9 @@ from cluster_cli.base.errors import ClusterError, Exit
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.members import is_node_healthy
 from cluster_cli.operations.rolling.changes import Options
-from cluster_cli.operations.rolling.running_copy import wait_for_running_copy
+from cluster_cli.operations.rolling.running_copy import status_in_sync, wait_for_running_copy
 from cluster_cli.operations.rolling.timeline import Timeline
 from cluster_cli.operations.rolling.traffic import direct_traffic, open_drained_workspace, with_nodes_drained
-from cluster_cli.operations.status.gather import gather
 from cluster_cli.operations.up import VERIFY
 from cluster_cli.operations.upgrade import progress
 from cluster_cli.operations.upgrade.checks import WAIT_STAGE, check_node, wait_for_node
@@ -92,7 +91,7 @@ def change_node(change: NodeChange, previous_node: str, options: Options, timeli
     workspace = open_drained_workspace(options, serving=(node, previous_node))
     try:
         wait_for_running_copy(workspace, node, replacing=change.replacing)
-        document = gather(workspace.topology, workspace.inventory)
+        document = status_in_sync(workspace, node)
         refuse_needed_node(workspace.topology, document, node, replacing=change.replacing)
         hand_over_writes(workspace, document, node, timeline)
     except ClusterError:

@@ -50,3 +50,13 @@ def test_another_node_that_is_down_is_not_waited_for(waited):
 
 def test_a_first_attempt_does_not_wait(waited):
     assert waited(COPYING, interrupted=False) == 0
+
+
+def test_a_passing_backlog_is_waited_out(monkeypatch):
+    backlogs = iter([2, 1, 0])
+    group = SimpleNamespace(nodes=("n1",), needed=1, backlog=lambda status: status)
+    monkeypatch.setattr(running_copy, "cluster_of", lambda _: SimpleNamespace(members=lambda: [group]))
+    monkeypatch.setattr(running_copy, "gather", lambda *_: next(backlogs))
+    monkeypatch.setattr(running_copy, "report_wait", lambda *_: None)
+    monkeypatch.setattr(running_copy, "BACKLOG_POLL_SECONDS", 0)
+    assert running_copy.status_in_sync(SimpleNamespace(topology=None, inventory=None), "n1") == 0

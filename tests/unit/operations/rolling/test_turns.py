@@ -42,7 +42,7 @@ class Cluster(list[str]):
             yield workspace
 
         for name, value in {
-            "gather": lambda *_: {},
+            "status_in_sync": lambda *_: {},
             "wait_for_running_copy": lambda *_, **__: None,
             "refuse_needed_node": lambda *_, **__: None,
             "services_to_switch_over": lambda *_: [],
