@@ -16,6 +16,7 @@ import sys
 import time
 from contextlib import suppress
 from glob import glob
+from graphlib import CycleError, TopologicalSorter
 
 # Matches a line of /proc/PID/maps with executable code of a package, such as a library or a program in /usr/lib.
 REPLACED_FILE = re.compile(r"^\S+ ..x. .* /(?:usr/(?!local/)|lib|s?bin/)\S+ \(deleted\)$", re.MULTILINE)
@@ -42,7 +43,20 @@ def main() -> int:
     if sys.argv[1:] == ["list"]:
         print("".join(f"{unit}\n" for unit in units), end="")
         return 0
-    return int([restart(unit) for unit in units].count(False) > 0)
+    return int([restart(unit) for unit in in_boot_order(units)].count(False) > 0)
+
+
+def in_boot_order(units: list[str]) -> list[str]:
+    """Return units so that each follows those that it needs. An NFS server, for one, reads its shares only once."""
+    services = [unit for unit in units if unit.endswith(".service")]
+    earlier = {
+        unit: run("systemctl", "show", "--value", "--property=After", unit).stdout.split() for unit in services
+    }
+    graph = {unit: [other for other in earlier.get(unit, ()) if other in units] for unit in units}
+    try:
+        return list(TopologicalSorter(graph).static_order())
+    except CycleError:  # systemd tolerates a cycle
+        return units
 
 
 def restart(unit: str) -> bool:

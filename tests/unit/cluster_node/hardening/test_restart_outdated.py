@@ -1,5 +1,7 @@
 """Finding the processes that still use old files after an update, and choosing the units to restart."""
 
+import subprocess
+
 import pytest
 
 from cluster_node.hardening import restart_outdated
@@ -72,3 +74,13 @@ def test_a_replaced_fuse_client_is_named_as_a_reason_to_reboot(monkeypatch, caps
     monkeypatch.setattr(restart_outdated, "read_text", lambda _: "0::/system.slice/srv-files.mount\n")
     assert restart_outdated.restart(restart_outdated.process_unit("42"))
     assert capsys.readouterr().out == f"srv-files.mount: {restart_outdated.NEEDS_REBOOT}\n"
+
+
+def test_a_service_restarts_after_those_that_it_needs(monkeypatch):
+    after = {"cluster-nfs.service": "glusterd.service network.target", "glusterd.service": "network.target"}
+    monkeypatch.setattr(
+        restart_outdated, "run", lambda *args: subprocess.CompletedProcess(args, 0, after[args[-1]])
+    )
+    order = restart_outdated.in_boot_order([*after, "logins"])
+    assert sorted(order) == sorted([*after, "logins"])
+    assert order.index("glusterd.service") < order.index("cluster-nfs.service")
