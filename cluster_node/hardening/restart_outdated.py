@@ -47,7 +47,7 @@ def main() -> int:
 
 
 def in_boot_order(units: list[str]) -> list[str]:
-    """Return units so that each follows those that it needs. An NFS server, for one, reads its shares only once."""
+    """Sort units so that each follows those that it needs. An NFS server looks for its shares only once."""
     services = [unit for unit in units if unit.endswith(".service")]
     earlier = {
         unit: run("systemctl", "show", "--value", "--property=After", unit).stdout.split() for unit in services
