@@ -115,7 +115,9 @@ DRBD:
     - a disk whose size is no multiple of 4 KiB, which only a file stands in for
     - a restart of Corosync
     - "`rejoin` of the primary"
-  awaits: {drill/drbd: a drain and the backup that needs no file set, conformance/drbd: a replaced node}
+  awaits:
+    drill/drbd: a drain and the backup that needs no file set
+    conformance/drbd: a replaced node
 IPsec:
   page: firewall
   uses: The paths of a SAN, in user-mode-linux. DRBD and a SAN behind the firewall, in QEMU.
@@ -128,7 +130,8 @@ Mounts:
 SAN:
   page: san
   uses: >-
-    Debian 12 in user-mode-linux, with the cluster's own target and ext4; with the firewall, only in one test in QEMU. Pacemaker fences a node with sbd, and
+    Debian 12 in user-mode-linux, with the cluster's own target and ext4; with the firewall, only in one test in QEMU.
+    Pacemaker fences a node with sbd, and
     registers its members' keys. The test locks a node out by calling `fence_mpath` itself.
   lacks:
     - an existing array

@@ -22,7 +22,8 @@ e2e/adopt_requests: [cluster_cli/operations/adopt/*, cluster_node/sent/adopt/*, 
 e2e/alerts: [monitoring, prometheus, alertmanager, node_exporter]
 e2e/ansible_versions: [cluster_cli/collections/*/plugin_utils/*, PLUGINS/strategy/*, PLUGINS/callback/*]
 e2e/backup: &backup
-  [backup, backup_source, backup_files, cluster_cli/control/database/restore/*, cluster_cli/operations/backups/*, cluster_node/sent/copies.py]
+  [backup, backup_source, backup_files, cluster_cli/control/database/restore/*, cluster_cli/operations/backups/*,
+   cluster_node/sent/copies.py]
 e2e/backup_mysql: *backup
 e2e/backup_mysql_replication: *backup
 e2e/backup_killed: *backup
