@@ -79,5 +79,5 @@ def database_of(topology: Topology, node: str, mode: str = "") -> tuple[str, Dat
 
 def runs_nginx(topology: Topology, node: str) -> bool:
     """Return whether a load balancer or a web server uses the unit of nginx's package on a node."""
-    users = (*balancers(topology).get(node, {}).values(), *webs(topology).get(node, {}).values())
-    return any(user.engine == "nginx" for user in users)
+    engines = {balancer.engine for balancer in balancers(topology).get(node, {}).values()}
+    return "nginx" in {*engines, *(web.engine for web in webs(topology).get(node, {}).values())}
