@@ -7,6 +7,8 @@ network: {subnet: 10.89.229.0/24}
 nodes:
   n[1:3]: {}
 
+system: {packages: [libnfs-utils]} # for the client of NFS in drills
+
 load_balancers:
   files: {nodes: [n1, n2], vrrp: {advert_interval: 500ms}, virtual_ips: [{address: 10.89.229.100}]}
 
