@@ -23,7 +23,8 @@ class Software:
     """Packages that a service needs on some nodes. `cluster validate` refuses a node whose system lacks them.
 
     Attributes:
-        path: The field that the problem is reported for.
+        path: The field that the problem is reported for, if another value or a repository helps. If it is empty,
+            only another `release` helps.
         packages: The neutral name of the packages (see `Platform.packages` and `Platform.lacks`).
         title: The name of the software in the message.
         alternative: What else the user can do, other than choosing another system.

@@ -135,7 +135,7 @@ SAN:
     registers its members' keys. The test locks a node out by calling `fence_mpath` itself.
   lacks:
     - an existing array
-    - the template's own drill, as with DRBD
+    - the template's own drill, because sbd waits longer than the longest fault
     - a lock-out at Pacemaker's request
     - a boot without the target
     - adding a LUN

@@ -54,7 +54,7 @@ def check_software_is_supported(cluster: Cluster) -> Iterator[Problem]:
     topology = cluster.topology
     for service in cluster.services:
         unfit: dict[FieldPath, Software] = {}
-        for software in service.software(topology):
+        for software in (item for item in service.software(topology) if not item.path):
             for node in (node for node in software.nodes if node in topology.nodes):
                 if not platform_of(topology, node).supports(software.packages):
                     unfit.setdefault(release_field(topology, node), software)
@@ -67,7 +67,7 @@ def check_software_is_supported(cluster: Cluster) -> Iterator[Problem]:
 def check_software_is_packaged(cluster: Cluster) -> Iterator[Problem]:
     """Report software that a node's system lacks, unless the node has a repository that may provide it."""
     topology = cluster.topology
-    for software in (item for service in cluster.services for item in service.software(topology)):
+    for software in (item for service in cluster.services for item in service.software(topology) if item.path):
         nodes = (node for node in software.nodes if node in topology.nodes and not has_repository(topology, node))
         suitable = [release for release, platform in PLATFORMS.items() if platform.has(software.packages)]
         ways = filter(None, [software.alternative, *(f"set `release: {release}`" for release in suitable[:1])])

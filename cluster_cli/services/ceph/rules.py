@@ -110,4 +110,4 @@ def check_buckets(gateway: Gateway) -> Iterator[Problem]:
 
 def software(topology: Topology) -> Iterator[Software]:
     """Yield the packages that some systems lack."""
-    yield Software((NAME,), tuple(all_nodes(topology)), NAME, "Ceph")
+    yield Software((), tuple(all_nodes(topology)), NAME, "Ceph")

@@ -176,6 +176,6 @@ def rules(topology: Topology) -> Iterator[Problem]:
 def software(topology: Topology) -> Iterator[Software]:
     """Yield the packages that some systems lack. A backup node needs a new etcd to test the snapshots."""
     if kubernetes := topology.kubernetes:
-        yield Software(SECTION, kubernetes.nodes, NAME, "Kubernetes")
+        yield Software((), kubernetes.nodes, NAME, "Kubernetes")
         if topology.backup and kubernetes.backup:
-            yield Software(SECTION, topology.backup.nodes, NAME, "the backup of Kubernetes")
+            yield Software((), topology.backup.nodes, NAME, "the backup of Kubernetes")

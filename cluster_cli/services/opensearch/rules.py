@@ -84,4 +84,4 @@ def rules(topology: Topology) -> Iterator[Problem]:
 def software(topology: Topology) -> Iterator[Software]:
     """Yield the packages that some systems lack."""
     if topology.logs and topology.logs.search:
-        yield Software(SECTION, topology.logs.search.nodes, NAME, "OpenSearch")
+        yield Software((), topology.logs.search.nodes, NAME, "OpenSearch")

@@ -106,4 +106,4 @@ def rules(topology: Topology) -> Iterator[Problem]:
 def software(topology: Topology) -> Iterator[Software]:
     """Yield the packages that some systems lack."""
     if topology.slurm:
-        yield Software(SECTION, topology.slurm.nodes, NAME, "Slurm")
+        yield Software((), topology.slurm.nodes, NAME, "Slurm")

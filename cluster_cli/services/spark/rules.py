@@ -102,4 +102,4 @@ def rules(topology: Topology) -> Iterator[Problem]:
 def software(topology: Topology) -> Iterator[Software]:
     """Yield the packages that some systems lack. PySpark needs the same version of Python on all nodes."""
     if topology.spark:
-        yield Software(SECTION, topology.spark.nodes, NAME, "Spark")
+        yield Software((), topology.spark.nodes, NAME, "Spark")

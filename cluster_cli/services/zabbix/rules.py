@@ -76,5 +76,5 @@ def rules(topology: Topology) -> Iterator[Problem]:
 def software(topology: Topology) -> Iterator[Software]:
     """Yield the packages that some systems lack."""
     if zabbix := topology.zabbix:
-        yield Software(SECTION, zabbix.server_nodes, "zabbix_server", "Zabbix's server")
-        yield Software(SECTION, tuple(topology.nodes), "zabbix_agent", "Zabbix's agent")
+        yield Software((), zabbix.server_nodes, "zabbix_server", "Zabbix's server")
+        yield Software((), tuple(topology.nodes), "zabbix_agent", "Zabbix's agent")

@@ -34,15 +34,12 @@ pacemaker:
   quorum_device: q1 # or a third member
   token: 10s # for slow lab nodes; remove it on your own machines
   fencing:
-    ipmi: {} # the lab emulates a management controller for each member
-    sbd: {disks: [/dev/mapper/san-sbd], timeout: 45s} # the others wait twice as long, so it is the second choice
+    sbd: {disks: [/dev/mapper/san-sbd], timeout: 45s}
     scsi: true
-    levels: [[ipmi], [sbd], [scsi]]
+    levels: [[sbd], [scsi]]
   groups:
     web:
       filesystem: {lun: web, directory: /var/www/html}
       address: "{net}.100"
       service: nginx
       ports: [80]
-
-slo: {outage: 60s, failed_requests: 100} # for drills; the group is down until its node is fenced

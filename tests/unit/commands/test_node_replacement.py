@@ -29,7 +29,7 @@ pytestmark = pytest.mark.usefixtures("hypervisor")
 @pytest.fixture(autouse=True)
 def turns(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Record the nodes that would be replaced. db3 is down."""
-    monkeypatch.setattr(replacement, "gather", lambda *_: document("db3"))
+    monkeypatch.setattr(replacement, "status_in_sync", lambda *_: document("db3"))
     monkeypatch.setattr(ssh, "run", lambda host, *_, **__: ssh.CommandResult(host.name, 0, "", ""))
     monkeypatch.setattr(ssh, "close_all", lambda _: None)
     nodes: list[str] = []

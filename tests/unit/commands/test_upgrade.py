@@ -247,7 +247,7 @@ def test_redis_and_etcd_have_a_point_of_no_return(tmp_path: Path, monkeypatch: p
 def test_a_node_that_could_not_get_its_data_is_not_given_the_old_release(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, node: str
 ) -> None:
-    monkeypatch.setattr(replacement, "gather", lambda topology, _: status_document(topology))
+    monkeypatch.setattr(replacement, "status_in_sync", lambda workspace, _: status_document(workspace.topology))
     (tmp_path / "topology.yml").write_text(STORES.replace("bookworm", "trixie"))
     args = ["node", "replace", node, "--release", "bookworm", "--dry-run", "-C", str(tmp_path)]
     assert f"{node} cannot go back to bookworm" in str(CliRunner().invoke(cluster, args, obj=Session()).exception)

@@ -9,6 +9,7 @@ import pytest
 from cluster_cli.base.paths import ClusterPaths
 from cluster_cli.operations.backups.bundle import files_not_stored, own_contents
 from cluster_cli.operations.runners import payload
+from cluster_cli.operations.runners.software import software_files
 from cluster_cli.render.load import TopologyError, load
 from cluster_cli.render.runners import check_job_files
 from cluster_cli.render.workspace import Workspace
@@ -73,8 +74,8 @@ def test_no_path_field_is_forgotten(tmp_path, provider):
         assert (file in stored) != any(map(file.is_relative_to, named)), field
     assert not [field for field in used if "ssh" in field and used[field] in stored]
 
-    sent = {*payload.own_files(workspace), *payload.ssh_keys(workspace)}
-    refused = {problem.path for problem in check_job_files(topology, path)} | {("system", "bundle")}
+    sent = {*payload.own_files(workspace), *payload.ssh_keys(workspace), *map(Path, software_files(workspace))}
+    refused = {problem.path for problem in check_job_files(topology, path)}
     missing = {field for field, file in used.items() if file not in sent and field not in refused}
     assert missing == {("runners", "a", "ssh", "key")}  # only the control machine uses it
 

@@ -7,12 +7,13 @@ from cluster_cli.operations.drills.limits import DEFAULT_SECONDS, MAX_SECONDS
 from cluster_cli.operations.drills.request import default_seconds
 from cluster_cli.render.load import parse
 from cluster_cli.topology import templates
+from cluster_cli.topology.slo import Slo
 
 
 def seconds(template, drill, old="", new=""):
     text = templates.render_template(template, "shop")
     assert old in text
-    topology = parse(text.replace(old, new)).model_copy(update={"monitoring": None})
+    topology = parse(text.replace(old, new)).model_copy(update={"monitoring": None, "slo": Slo()})
     return default_seconds(topology, drills_named(list_drills(topology), drill))
 
 
