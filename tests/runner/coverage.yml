@@ -77,7 +77,6 @@ OpenSearch:
     - the makers' archive
     - Dashboards itself
     - a change of `version`
-    - "`cluster upgrade`"
     - adding and removing nodes
     - the alerts with a running index
   awaits: {drill/log_search: "a replaced node, and the drill up to its end"}
