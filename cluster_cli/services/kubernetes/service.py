@@ -202,6 +202,8 @@ KUBERNETES = Service(
     renews_certificates=True,
     starts_jointly=True,
     applies_together=True,
+    # Nothing waits for their pods, which could fetch no image. A chart is waited for, and so fails by itself.
+    not_in_twin={"the manifests of Kubernetes": ("kubernetes.manifests",)},
     hooks={"upgrade": "kubernetes.upgrade:VERSION"},
     lab_programs=(LabProgram("micromamba", "Kubernetes"),),
     dashboards="cluster_cli.services.kubernetes.dashboards",

@@ -166,3 +166,20 @@ def test_a_new_status_counts_as_a_failure():
     results = [Result("shop", at, "ok", status, "") for at, status in enumerate((200, 302, 302, 403, 200))]
     measured = measure_client("shop", with_new_statuses_failed(results, 2), 2, 5)
     assert (measured.requests, measured.failed, measured.error) == (3, 1, "status 403 instead of 200 or 302")
+
+
+def test_a_change_of_manifests_counts_as_untried(tmp_path):
+    path, text = tmp_path / "topology.yml", render_template("kubernetes", "shop")
+    (tmp_path / "manifests").mkdir()
+    versions = []
+    for image in ("shop:1", "shop:2"):
+        pod = f"apiVersion: v1\nkind: Pod\nmetadata: {{name: a}}\nspec: {{containers: [{{image: {image}}}]}}\n"
+        (tmp_path / "manifests/pod.yml").write_text(pod)
+        path.write_text(text.replace("# manifests:", "manifests:"))
+        workspace = Workspace.open(path)
+        versions.append(present_files(workspace))
+    topology = workspace.topology
+    twin = Twin(path, tmp_path / "twin/topology.yml", SUBNET, (topology, topology))
+    unpack(versions[1], tmp_path / "twin", replacing={})
+    assert twin.write(topology, "software.tar").topology.kubernetes.manifests == ()
+    assert list(untried_files(*versions, twin.omitted)) == ["the files of kubernetes.manifests.0"]
