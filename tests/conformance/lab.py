@@ -13,7 +13,7 @@ import yaml
 from cluster_cli.contract.drills import DrillTarget
 from cluster_cli.contract.members import Document, Members
 from cluster_cli.operations.drills.catalogue import Drill, is_measured
-from cluster_cli.operations.drills.limits import MAX_SECONDS
+from cluster_cli.operations.drills.limits import USUAL_MAX_SECONDS
 from cluster_cli.topology.model import Topology
 from tests.e2e.conftest import Stack, running_lab
 from tests.e2e.support.command import Done, cluster, wait_for
@@ -116,8 +116,10 @@ class Lab:
         return self.drills[-1]
 
     def _drill(self, drill: Drill, node: str) -> dict[str, Any]:
-        needed = MAX_SECONDS if self.example.has_own_kernels else FAULT_SECONDS + 2 * drill.target.takeover_seconds
-        seconds = min(MAX_SECONDS, needed)
+        waits = drill.target.takeover_seconds
+        seconds = min(USUAL_MAX_SECONDS, FAULT_SECONDS + 2 * waits)
+        if self.example.has_own_kernels:  # such nodes are slow
+            seconds = USUAL_MAX_SECONDS * (2 if waits else 1) + waits
         options = ["--node", node, "--seconds", str(seconds), *(["--force"] if drill.needs_force else [])]
         options += client_options(self.example.topology, node)
         done = cluster("drill", drill.name, *options, "-C", self.stack.folder, "-o", "json", timeout=TIMEOUT)

@@ -1,5 +1,5 @@
 """A template passes its drills for a lost node, with its own objectives."""
-# Variants: web lab zabbix pacemaker slurm ceph kubernetes spark hadoop log-search lvs
+# Variants: web lab zabbix pacemaker slurm ceph kubernetes spark hadoop log-search lvs drbd san
 
 import pytest
 
@@ -28,7 +28,7 @@ IN_CONTAINERS = (
     "log-search",
 )
 # With the firewall, their nodes would run in QEMU. Without KVM, that is too slow for any objective.
-WITH_KERNELS = ("lvs",)
+WITH_KERNELS = ("lvs", "drbd", "san")
 
 
 @pytest.mark.parametrize("name", chosen({name: name for name in (*IN_CONTAINERS, *WITH_KERNELS)}))

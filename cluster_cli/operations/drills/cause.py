@@ -1,8 +1,8 @@
 """Inject the fault of a drill: on one node, on several nodes one after the other, or on all nodes at once."""
 
 import time
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from random import Random
 
 from cluster_cli.base.events import Step
@@ -28,12 +28,14 @@ class Settings:
         rng: The random generator that picks a node if the service has no single active node.
         clients_on: The node that runs the test clients, or None for this machine.
         node: The node that gets the fault first, or None for the active node of each service.
+        longer: The duration of the faults that last longer than `seconds`, by the drill's name.
     """
 
     seconds: float
     rng: Random
     clients_on: Host | None = None
     node: str | None = None
+    longer: Mapping[str, int] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -55,6 +57,7 @@ class InjectedFault:
 
 def inject_fault(run: Run, drill: Drill, guard: Guard, settings: Settings) -> InjectedFault:
     """Inject the fault, keep it active for the configured duration, and end it."""
+    settings = replace(settings, seconds=settings.longer.get(drill.name, settings.seconds))
     if fails_over := drill.fault.name == PRIMARY_LOST:
         settings = replace(settings, node=lost_primary.primary_to_kill(run, drill, settings.node))
     with ActiveFaults(run, guard) as active_faults:

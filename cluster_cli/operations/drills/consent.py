@@ -76,14 +76,16 @@ def refuse_unhealthy(workspace: Workspace, action: str = "a drill", *, can_force
         )
 
 
-def confirm_drills(workspace: Workspace, selected: Sequence[Drill], *, force: bool, yes: bool) -> None:
+def confirm_drills(
+    workspace: Workspace, selected: Sequence[Drill], seconds: int, *, force: bool, yes: bool
+) -> None:
     """Ask the user to confirm that these faults may be injected on the machines."""
     names = [drill.name for drill in selected]
     suffix = f" and {count(len(names) - MAX_SHOWN, 'more drill')}" if len(names) > MAX_SHOWN else ""
     machines = f"the machines of {workspace.topology.name}"
     confirm_action(
         workspace,
-        f"{machines} will get these faults: {', '.join(names[:MAX_SHOWN])}{suffix}",
+        f"{machines} will get these faults, each for up to {seconds} s: {', '.join(names[:MAX_SHOWN])}{suffix}",
         force=force,
         yes=yes,
     )

@@ -14,7 +14,7 @@ from cluster_cli.operations.drills.consent import (
     refuse_unhealthy,
     refuse_unrunnable,
 )
-from cluster_cli.operations.drills.limits import DEFAULT_SECONDS, MAX_SECONDS
+from cluster_cli.operations.drills.limits import DEFAULT_SECONDS, MAX_SECONDS, USUAL_MAX_SECONDS
 from cluster_cli.operations.drills.series import HTML_FILE, run_all
 from cluster_cli.render.cluster import cluster_of
 from cluster_cli.render.workspace import Workspace
@@ -61,7 +61,18 @@ def default_seconds(topology: Topology, drills: Sequence[catalogue.Drill]) -> in
     for drill in drills:
         takeover = DEFAULT_SECONDS + drill.target.takeover_seconds
         needed += [takeover, drill.fault.seconds, min_detectable_seconds(topology, drill.fault)]
-    return min(MAX_SECONDS, max(needed))
+    return min(USUAL_MAX_SECONDS, max(needed))
+
+
+def longer_faults(topology: Topology, drills: Sequence[catalogue.Drill]) -> dict[str, int]:
+    """Return the duration of each fault that exceeds the usual maximum, by the drill's name.
+
+    A service that waits for a silent node gets all the time that `slo.outage` allows. If the control machine
+    fails meanwhile, the fault thus causes no longer outage than the topology accepts.
+    """
+    seconds = min(MAX_SECONDS, topology.slo.outage // SECOND)
+    waiting = (drill for drill in drills if drill.survivable and drill.target.takeover_seconds)
+    return {drill.name: seconds for drill in waiting if seconds > USUAL_MAX_SECONDS}
 
 
 def run_drills(workspace: Workspace, request: DrillRequest) -> Measured:
@@ -81,10 +92,11 @@ def run_drills(workspace: Workspace, request: DrillRequest) -> Measured:
     refuse_unrunnable(selected, force=request.force)
     needs_health = any(drill.fault.needs_health for drill in selected)
     duration = request.seconds or default_seconds(workspace.topology, selected)
-    settings = Settings(duration, Random(seed), host, request.node)
+    longer = {} if request.seconds else longer_faults(workspace.topology, selected)
+    settings = Settings(duration, Random(seed), host, request.node, longer)
     if needs_health or not request.force:
         refuse_unhealthy(workspace, can_force=not needs_health)
-    confirm_drills(workspace, selected, force=request.force, yes=request.yes)
+    confirm_drills(workspace, selected, max([duration, *longer.values()]), force=request.force, yes=request.yes)
     stages = [drill.name for drill in selected]
     description = stages[0] if len(stages) == 1 else f"{len(stages)} drills"
     arguments = {"drill": description, "seed": seed, "seconds": duration}

@@ -6,6 +6,7 @@ from functools import partial
 from cluster_cli.contract.document import Document
 from cluster_cli.contract.drills import DrillTarget, group_files_client, web_client
 from cluster_cli.contract.members import Members, is_node_healthy, majority
+from cluster_cli.services.pacemaker.fence_devices import sbd_seconds
 from cluster_cli.services.pacemaker.status import STATUS
 from cluster_cli.topology.fields import SECOND
 from cluster_cli.topology.model import Topology
@@ -61,6 +62,12 @@ def members(topology: Topology) -> Iterator[Members]:
         yield Members("Pacemaker", "cluster", pacemaker.nodes, 1, partial(can_run, ""), drained_by="pacemaker")
 
 
+def takeover_seconds(pacemaker: Pacemaker) -> int:
+    """Return how long the members wait for the token, for consensus, and for a watchdog to reset the node."""
+    sbd = pacemaker.fencing.sbd
+    return 2 * pacemaker.token // SECOND + (2 * sbd_seconds(sbd) if sbd else 0)
+
+
 def drills(topology: Topology) -> Iterator[DrillTarget]:
     """Yield a target for each group. One client connects to its address, and one writes to its file system."""
     if not (pacemaker := topology.pacemaker):
@@ -81,5 +88,5 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
             needs_no_client=not clients,
             control="pacemaker.drill",
             needs_force="" if len(nodes.nodes) > 1 else "only one node may run the group",
-            takeover_seconds=2 * pacemaker.token // SECOND,  # for the token, and then for consensus
+            takeover_seconds=takeover_seconds(pacemaker),
         )

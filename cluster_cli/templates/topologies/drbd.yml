@@ -33,4 +33,4 @@ pacemaker:
       service: nginx
       ports: [80]
 
-slo: {outage: 60s, failed_requests: 100} # for drills; the group is down until its node is fenced
+slo: {outage: 90s, failed_requests: 100} # for drills; the group is down until its node is fenced

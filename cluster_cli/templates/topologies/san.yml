@@ -43,3 +43,5 @@ pacemaker:
       address: "{net}.100"
       service: nginx
       ports: [80]
+
+slo: {outage: 3m, failed_requests: 100} # for drills; the other node waits for twice the `timeout` of sbd

@@ -87,7 +87,7 @@ def test_a_machine_that_left_the_topology_needs_the_name_too(
 
 def test_a_drill_needs_consent(workspace: Workspace) -> None:
     with pytest.raises(ClusterError, match="nothing was done"):
-        consent.confirm_drills(workspace, [], force=False, yes=False)
+        consent.confirm_drills(workspace, [], 15, force=False, yes=False)
 
 
 def test_a_drill_uses_the_power_switch(workspace: Workspace, hypervisor: Hypervisor) -> None:

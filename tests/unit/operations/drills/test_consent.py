@@ -37,22 +37,22 @@ def test_database_clients_need_a_node_with_the_driver() -> None:
 
 def test_no_confirmation_is_needed_during_the_window() -> None:
     workspace, selected = workspace_and_drills()
-    confirm_drills(workspace, selected, force=False, yes=False)
+    confirm_drills(workspace, selected, 15, force=False, yes=False)
 
 
 def test_force_needs_a_confirmation_in_the_window_too() -> None:
     workspace, selected = workspace_and_drills()
     with pytest.raises(ClusterError, match="nothing was done") as caught:
-        confirm_drills(workspace, selected, force=True, yes=False)
+        confirm_drills(workspace, selected, 15, force=True, yes=False)
     assert "database/main/node-killed" in caught.value.why
     assert f"and {len(selected) - 3} more drills" in caught.value.why
-    confirm_drills(workspace, selected, force=True, yes=True)
+    confirm_drills(workspace, selected, 15, force=True, yes=True)
 
 
 def test_a_drill_needs_a_confirmation_without_a_window() -> None:
     topology = parse(TOPOLOGY.partition("slo:")[0])
     with pytest.raises(ClusterError, match="nothing was done"):
-        confirm_drills(Workspace(topology, None), workspace_and_drills()[1], force=False, yes=False)  # type: ignore[arg-type]
+        confirm_drills(Workspace(topology, None), workspace_and_drills()[1], 15, force=False, yes=False)  # type: ignore[arg-type]
 
 
 def test_a_real_server_of_lvs_cannot_run_the_clients():
