@@ -105,10 +105,10 @@ def change_source(server: Server, settings: Settings, config: Database, source: 
     The copy replicates only the database's GTID domain. The source's local transactions are in other domains, so
     they are marked as already applied.
     """
-    applied = applied_position(server, config)
     local = gtid.outside_domain(source.get_json("/state")["position"], config["domain"])
     if replica_status(server):
         server.execute("STOP SLAVE")
+    applied = applied_position(server, config)  # after the stop, or the last changes would be applied twice
     server.execute("SET GLOBAL gtid_slave_pos = %s", ",".join(filter(None, (applied, local))))
     server.execute(
         "CHANGE MASTER TO master_host = %s, master_port = %s, master_user = %s, master_password = %s,"

@@ -70,3 +70,18 @@ def test_a_new_copy_starts_at_its_own_position_without_local_transactions(
     server = Server("7-1-6,92-2-5")
     follow.change_source(server, settings, database, source)
     assert server.executed[:2] == ["STOP SLAVE", "SET GLOBAL gtid_slave_pos = 7-1-6,92-2-5"]
+
+
+def test_a_copy_applies_nothing_twice_if_its_former_source_still_sends(home, monkeypatch):
+    class Applying(Server):
+        def execute(self, sql, *values):
+            if sql == "STOP SLAVE":
+                self.position = "7-1-8"
+            super().execute(sql, *values)
+
+    source = SimpleNamespace(name="db2", address="192.0.2.2", get_json=lambda _: {"position": "7-1-9"})
+    database = {"name": "main", "port": 3306, "passwords": ["one"], "delay": 0, "domain": 7}
+    monkeypatch.setattr(follow, "replica_status", lambda _: RUNNING)
+    server = Applying("7-1-6")
+    follow.change_source(server, {"user": "cluster_replication", "authority": "ca.pem"}, database, source)
+    assert server.executed[:2] == ["STOP SLAVE", "SET GLOBAL gtid_slave_pos = 7-1-8"]
