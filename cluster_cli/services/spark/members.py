@@ -30,8 +30,13 @@ def is_worker(document: Document, node: str) -> bool:
     return STATUS.of(document)["workers"][node] == "alive" and document["nodes"][node]["reachable"]
 
 
+def is_history_server(document: Document, node: str) -> bool:
+    """Return whether the page of a history server answers."""
+    return bool(STATUS.of(document)["history"][node])
+
+
 def members(topology: Topology) -> tuple[Members, ...]:
-    """Return the masters, the workers and the clients."""
+    """Return the masters, the workers, the clients and the history servers."""
     if not (spark := topology.spark):
         return ()
     masters, workers, clients = spark.masters, spark.workers, spark.clients
@@ -48,6 +53,7 @@ def members(topology: Topology) -> tuple[Members, ...]:
             leaves_first=True,
         ),
         Members("clients of", NAME, clients, needed=0, impact=dict.fromkeys(clients, DRIVERS), local_data=logs),
+        Members("history servers of", NAME, spark.history_nodes, needed=0, is_healthy=is_history_server),
     )
 
 
@@ -69,7 +75,7 @@ def drills(topology: Topology) -> Iterator[DrillTarget]:
     """Yield the masters and the workers. One client looks for the active master, and one runs jobs."""
     if not (spark := topology.spark):
         return
-    masters, workers, _ = members(topology)
+    masters, workers, *_ = members(topology)
     clients = (
         DrillClient("spark master", "spark.drill_master", nodes=spark.clients),
         DrillClient("spark jobs", "spark.drill_jobs", nodes=spark.clients, start_seconds=180),

@@ -36,8 +36,10 @@ def listeners(topology: Topology) -> Iterator[Listener]:
     def on(nodes: tuple[str, ...], port: int, what: str, sources: Sources, size: int = 1) -> Iterator[Listener]:
         last = port + size - 1 if size > 1 else None
         for node in nodes:
+            is_stopped = "worker" in what and node in topology.nodes and topology.nodes[node].drained
+            process = "" if is_stopped else "java"
             yield Listener(
-                SECTION, node, port, f"Spark's {what}", "java", sources, addresses.get(node), last_port=last
+                SECTION, node, port, f"Spark's {what}", process, sources, addresses.get(node), last_port=last
             )
 
     yield from on(spark.masters, MASTER_PORT, "master", members)

@@ -9,7 +9,7 @@ import units
 PROGRAM = "python3 -IB /usr/local/lib/cluster/spark"
 SERVERS = ("master", "worker", "history")
 SUBMIT = "/usr/local/bin/spark-submit --conf spark.driver.defaultJavaOptions=-XX:TieredStopAtLevel=1"
-JOB_SECONDS = 400
+JOB_SECONDS, TIMED_OUT = 400, 124
 
 COLLECT = {
     "status": f"{PROGRAM} status",
@@ -39,12 +39,18 @@ def test_one_master_is_active_and_has_this_worker(node, inventory, observed_on_a
         assert active[0]["workers"].get(node.name) == "alive"
 
 
+def skip_without_room(host):
+    if host.check_output(f"sudo {PROGRAM} room") == "0":
+        pytest.skip("no worker has room for an executor")
+
+
 def test_a_job_has_the_right_result(node, host):
     if not node.vars["spark_is_client"]:
         return
-    if host.check_output(f"sudo {PROGRAM} room") == "0":
-        pytest.skip("no worker has room for an executor")
+    skip_without_room(host)
     job = host.run(f"sudo timeout {JOB_SECONDS} {SUBMIT} /usr/local/lib/cluster/spark-check.py 1")
+    if "Initial job has not accepted any resources" in job.stderr and job.rc == TIMED_OUT:
+        skip_without_room(host)  # another job may have been quicker
     assert job.stdout.split()[-1:] == ["500500"], (job.stdout + job.stderr)[-2000:]
 
 

@@ -64,6 +64,8 @@ def test_a_drained_node_keeps_its_master_and_loses_its_worker() -> None:
     assert topology.spark
     variables = node_vars(topology, topology.spark, "n2")
     assert (variables["spark_servers"], list(variables["spark_worker_addresses"])) == (["master"], ["n3"])
+    expected = {(row.node, row.port) for row in listeners(topology) if row.is_managed}
+    assert expected & {("n2", 7480), ("n2", 7481), ("n3", 7481)} == {("n2", 7480), ("n3", 7481)}
 
 
 def test_a_directory_as_source_has_apaches_file_name() -> None:
