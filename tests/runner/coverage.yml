@@ -107,8 +107,6 @@ DRBD:
   page: drbd
   uses: user-mode-linux, with ext4. With the firewall, in QEMU, only the replication is tested.
   lacks:
-    - "`cluster upgrade`"
-    - the template's own drill, because a takeover in user-mode-linux outlasts the longest fault
     - the loss of the secondary or of both nodes
     - failed fencing
     - a disk whose size is no multiple of 4 KiB, which only a file stands in for
@@ -117,6 +115,8 @@ DRBD:
   awaits:
     drill/drbd: a drain and the backup that needs no file set
     conformance/drbd: a replaced node
+    upgrades/drbd: "`cluster upgrade`"
+    drill/templates-drbd: the template's own drill
 IPsec:
   page: firewall
   uses: The paths of a SAN, in user-mode-linux. DRBD and a SAN behind the firewall, in QEMU.
@@ -134,12 +134,14 @@ SAN:
     registers its members' keys. The test locks a node out by calling `fence_mpath` itself.
   lacks:
     - an existing array
-    - the template's own drill, because sbd waits longer than the longest fault
     - a lock-out at Pacemaker's request
     - a boot without the target
     - adding a LUN
     - the backup of a LUN
     - the drills `all-paths-cut` and `target-stopped`, whose faults a test causes instead
+  awaits:
+    conformance/san: a replaced node
+    drill/templates-san: the template's own drill
 Ceph:
   page: ceph
   uses: Labs, with files as the disks of OSDs. A loss of power is a killed container. The alerts get made-up metrics.
@@ -174,17 +176,21 @@ Spark:
   page: spark
   uses: Labs, with the archive of `pyspark` 4.3.0. A loss of power is a killed container.
   lacks: [Apache's archive, existing machines, a single master, a history on a share, a restore of the history,
-          a change of `version`, "`cluster upgrade`"]
-  awaits: {drill/spark: adding and removing nodes, conformance/spark: "a replaced node, the drills of workers, and the metrics"}
+          a change of `version`]
+  awaits:
+    drill/spark: adding and removing nodes
+    conformance/spark: a replaced node, the drills of workers, and the metrics
+    upgrades/spark: "`cluster upgrade`"
 Hadoop:
   page: hadoop
   uses: Labs, with the servers from Maven Central, without Apache's scripts and native libraries.
-  lacks: [Apache's archive, existing machines, "`cluster upgrade`", files with erasure coding, blocks that move to another disk,
+  lacks: [Apache's archive, existing machines, files with erasure coding, blocks that move to another disk,
           your own realm, jobs of MapReduce with Kerberos and under their owners' accounts]
   awaits:
     drill/hadoop: changes of settings, and backups of the metadata
     drill/hadoop_data: new directories, and backups of the files
     conformance/hadoop: most drills, and changes of nodes other than DataNodes
+    upgrades/hadoop: "`cluster upgrade`"
 Tuning:
   page: tune
   uses: >-
