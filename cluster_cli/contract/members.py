@@ -69,6 +69,7 @@ class Members:
         balanced: Whether load balancers send requests to the nodes. A drained node gets no requests.
         drained_by: The stage that stops the group's work on a drained node, and moves it to the other nodes. A
             drained node need not be healthy in such a group, and a primary can be drained.
+        runs_when_drained: Whether the server keeps running on a drained node, and must therefore be healthy there.
         evacuated_by: The stage that moves the data from the nodes in the variable `cluster_leaving_nodes` to the
             others. `cluster node remove` runs it first. Use it if a drain leaves the data in place.
         impact: For each node, a description of the effect on clients while the node is upgraded. The
@@ -98,6 +99,7 @@ class Members:
     addresses: tuple[str, ...] = ()
     balanced: bool = False
     drained_by: str = ""
+    runs_when_drained: bool = False
     evacuated_by: str = ""
     impact: Mapping[str, str] = field(default_factory=dict)
     local_data: Mapping[str, str] = field(default_factory=dict)

@@ -22,6 +22,8 @@ def status(settings: Settings) -> Page:
     state: Page = {it: ha_state(address, it) for it in ("namenode", "resourcemanager") if it in servers}
     if "journalnode" in servers:
         state["journalnode"] = journal_state(settings)
+    if "datanode" in servers:
+        state["datanode"] = "up" if registrations(read_bean(address, "datanode", "DataNodeInfo")) else None
     if state.get("namenode") == "active":
         state |= {"datanodes": datanodes(settings, address), "hdfs": file_system(address)}
     elif state.get("namenode") == "standby" and read_bean(address, "namenode", "NameNodeInfo").get("Safemode"):
@@ -44,12 +46,16 @@ def journal_state(settings: Settings) -> str | None:
     return "behind" if is_listed and (not has_written or "re-sync" in rest.partition(",")[0]) else "up"
 
 
+def registrations(info: Page) -> list[Page]:
+    """Return what a DataNode says about each NameNode with which it has registered since its start."""
+    return [row for row in json.loads(info.get("BPServiceActorInfo") or "[]") if row["ActorState"] == "RUNNING"]
+
+
 def datanode_works(settings: Settings) -> bool:
     """Return whether the DataNode has reported its blocks to each NameNode that runs."""
     info = read_bean(settings["address"], "datanode", "DataNodeInfo")
-    actors = [row for row in json.loads(info.get("BPServiceActorInfo") or "[]") if row["ActorState"] == "RUNNING"]
     has_blocks = any(row["numBlocks"] for row in json.loads(info.get("VolumeInfo") or "{}").values())
-    reported = sum(row["maxBlockReportSize"] != "0" or not has_blocks for row in actors)
+    reported = sum(row["maxBlockReportSize"] != "0" or not has_blocks for row in registrations(info))
     running = sum(bool(ha_state(address, "namenode")) for address in settings["nodes"]["namenode"].values())
     return bool(reported >= max(1, running))
 

@@ -61,7 +61,8 @@ def unhealthy_reasons(topology: Topology, document: Document, node: str) -> Iter
         yield f"{', '.join(stopped)} must be running" if row["reachable"] else "it does not answer"
     for group in cluster_of(topology).members():
         # skip load-balanced services: the node is still drained, so it cannot be serving them yet
-        is_drained = group.balanced or (group.drained_by and document["nodes"][node]["drained"])
+        stops = group.drained_by and not group.runs_when_drained
+        is_drained = group.balanced or (stops and document["nodes"][node]["drained"])
         has_check = group.needed or group.is_healthy is not is_node_healthy
         if node in group.nodes and has_check and not is_drained:
             if not group.is_healthy(document, node):

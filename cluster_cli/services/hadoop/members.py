@@ -52,6 +52,7 @@ def groups(hadoop: Hadoop) -> dict[str, Members]:
             backlog=blocks_lacking_copies,
             backlog_unit="block",
             drained_by=NAME,
+            runs_when_drained=True,
             leaves_first=True,
         ),
         "resourcemanager": group("resourcemanager")(removal_hint=fixed_size_hint("hadoop.yarn.resourcemanagers")),

@@ -9,6 +9,7 @@ import pytest
 from cluster_cli.base.errors import ClusterError
 from cluster_cli.base.outcome import Outcome
 from cluster_cli.contract.status import QueryResults
+from cluster_cli.operations.upgrade.safety import unhealthy_reasons
 from cluster_cli.render.load import parse
 from cluster_cli.services.hadoop import members, network, precheck, properties, status, variables
 from tests.paths import ROOT
@@ -28,7 +29,7 @@ ACTIVE = STANDBY | {
 
 def document(**replies: dict[str, Any] | None) -> Any:
     """Return the status of a healthy cluster, but for these replies. None stands for a node that is down."""
-    rows = {"m1": STANDBY, "m2": ACTIVE, "w1": {"journalnode": "up"}} | replies
+    rows = {"m1": STANDBY, "m2": ACTIVE, "w1": {"journalnode": "up"}, "w2": {}, "w3": {}} | replies
     outcomes = {
         node: {"hadoop": Outcome(255, "", "") if row is None else Outcome(0, json.dumps(row), "")}
         for node, row in rows.items()
@@ -46,6 +47,8 @@ def document(**replies: dict[str, Any] | None) -> Any:
         ({"m1": None}, []),  # the list of nodes reports it
         ({"w1": {"journalnode": "behind"}}, ["w1: the JournalNode is behind"]),
         ({"m2": ACTIVE | {"datanodes": {"w1": "up", "w3": "up"}}}, ["w2: the DataNode is down"]),
+        ({"w2": {"datanode": None}}, ["w2: the DataNode is down"]),  # the NameNode has not noticed yet
+        ({"w3": {"datanode": None}}, ["w3: the DataNode is down"]),
         ({"m2": ACTIVE | {"hdfs": HDFS | {"missing_blocks": 2}}}, ["HDFS has no copy of 2 blocks"]),
         ({"m2": ACTIVE | {"namenode": "standby"}}, ["Hadoop has no active NameNode"]),
         ({"m1": ACTIVE | {"resourcemanager": "standby"}}, ["Hadoop has more than one active NameNode"]),
@@ -64,6 +67,15 @@ def test_an_active_server_that_cannot_be_asked_is_unknown_and_not_down() -> None
 def test_a_journalnode_that_is_behind_does_not_count_for_the_majority() -> None:
     group = members.groups(TOPOLOGY.hadoop)["journalnode"]
     assert group.healthy_nodes(document(w1={"journalnode": "behind"})) == {"m1", "m2"}
+
+
+def test_a_restarted_datanode_is_awaited_even_if_it_is_drained():
+    def reasons(state):
+        found = document(w3={"datanode": state})
+        found["nodes"]["w3"] |= {"units": {}, "drained": True}
+        return list(unhealthy_reasons(TOPOLOGY, found, "w3"))
+
+    assert (reasons("up"), reasons(None)) == ([], ["it does not serve DataNodes of hadoop yet"])
 
 
 def test_only_the_named_nodes_reach_a_port() -> None:
