@@ -5,6 +5,7 @@ metrics FILE     write that state for the node exporter
 healthy SERVER   succeed if the master, worker or history server works
 active           succeed if the master is the active one
 room             print how many executors of 512 MiB the workers can start now
+crowded_out      succeed if the job of verification waits, because other jobs fill the workers
 decommission PID let the worker's executors finish their tasks, and wait until they have ended
 """
 
@@ -95,6 +96,13 @@ def room(settings: Settings) -> int:
     return sum(min(row["coresfree"], row["memoryfree"] // SMALL_EXECUTOR_MIB) for row in alive)
 
 
+def crowded_out(settings: Settings) -> None:
+    """Raise RefusedError unless the job of verification has no executor, and there is no room for one."""
+    jobs = active_page(settings).get("activeapps", ())
+    if not any(job["name"] == "cluster-check" and not job["cores"] for job in jobs) or room(settings):
+        raise RefusedError("the job does not wait for room")
+
+
 def decommission(settings: Settings, pid: str = "") -> None:
     """Tell the worker to take no more work, and wait for its child processes. systemd omits a dead one's PID."""
 
@@ -118,6 +126,7 @@ STEPS: dict[str, Callable[..., Any]] = {
     "healthy": healthy,
     "active": active,
     "room": room,
+    "crowded_out": crowded_out,
     "decommission": decommission,
 }
 

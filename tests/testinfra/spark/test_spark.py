@@ -9,7 +9,15 @@ import units
 PROGRAM = "python3 -IB /usr/local/lib/cluster/spark"
 SERVERS = ("master", "worker", "history")
 SUBMIT = "/usr/local/bin/spark-submit --conf spark.driver.defaultJavaOptions=-XX:TieredStopAtLevel=1"
-JOB_SECONDS, TIMED_OUT = 400, 124
+JOB_SECONDS, CROWDED_OUT = 400, 75
+# The master gives free room to older jobs first, and may do so only when this one arrives.
+RUN_JOB = f"""
+timeout {JOB_SECONDS} {SUBMIT} /usr/local/lib/cluster/spark-check.py 1 & job=$!
+while sleep 2; kill -0 $job 2>/dev/null; do
+  if {PROGRAM} crowded_out >/dev/null 2>&1; then kill $job; wait $job; exit {CROWDED_OUT}; fi
+done
+wait $job
+"""
 
 COLLECT = {
     "status": f"{PROGRAM} status",
@@ -39,18 +47,14 @@ def test_one_master_is_active_and_has_this_worker(node, inventory, observed_on_a
         assert active[0]["workers"].get(node.name) == "alive"
 
 
-def skip_without_room(host):
-    if host.check_output(f"sudo {PROGRAM} room") == "0":
-        pytest.skip("no worker has room for an executor")
-
-
 def test_a_job_has_the_right_result(node, host):
     if not node.vars["spark_is_client"]:
         return
-    skip_without_room(host)
-    job = host.run(f"sudo timeout {JOB_SECONDS} {SUBMIT} /usr/local/lib/cluster/spark-check.py 1")
-    if "Initial job has not accepted any resources" in job.stderr and job.rc == TIMED_OUT:
-        skip_without_room(host)  # another job may have been quicker
+    if host.check_output(f"sudo {PROGRAM} room") == "0":
+        pytest.skip("no worker has room for an executor")
+    job = host.run("sudo sh -c %s", RUN_JOB)
+    if job.rc == CROWDED_OUT:
+        pytest.skip("other jobs have taken the room for an executor")
     assert job.stdout.split()[-1:] == ["500500"], (job.stdout + job.stderr)[-2000:]
 
 
