@@ -82,16 +82,20 @@ def evacuate(workspace: Workspace, nodes: Sequence[str], options: Options) -> No
         apply_unverified(workspace, options, stages, variables={"cluster_leaving_nodes": list(nodes)})
 
 
-def direct_traffic(workspace: Workspace, options: Options) -> None:
+def direct_traffic(workspace: Workspace, options: Options, returning: Sequence[str] = ()) -> None:
     """Apply the workspace's topology to the nodes that place clients and work. Raises ClusterError if that fails.
 
     No other node is contacted. An unreachable load balancer continues with its old settings.
+
+    Args:
+        returning: The drained nodes that return soon with their data, which therefore need not move.
     """
     others = {group.drained_by for group in cluster_of(workspace.topology).members() if group.drained_by}
     if stages := stages_for(set(workspace.inventory.groups()), (*TRAFFIC_STAGES, *others)):
         roles = [role for stage in stages for role in stage.roles]
         nodes = dict.fromkeys(host.name for role in roles for host in workspace.inventory.group(role))
-        apply_unverified(workspace, options, [stage.name for stage in stages], tuple(nodes))
+        variables = {"cluster_returning_nodes": list(returning)} if returning else {}
+        apply_unverified(workspace, options, [stage.name for stage in stages], tuple(nodes), variables=variables)
 
 
 def apply_unverified(

@@ -100,7 +100,7 @@ def change_node(change: NodeChange, previous_node: str, options: Options, timeli
     progress.mark_started(workspace, node)  # before draining, so that a later command can detect an interruption
     drained = open_drained_workspace(options, serving=(previous_node,))
     if is_temporarily_drained(drained, workspace, node) and is_node_healthy(document, node):
-        direct_traffic(drained, options)
+        direct_traffic(drained, options, [node] if can_keep_data(workspace, change) else [])
         progress.mark_finished(workspace, previous_node)
         timeline.log(node, "gets no new requests")
     else:
@@ -173,6 +173,13 @@ def undrain_node(node: str, options: Options, timeline: Timeline) -> None:
                 wait_for_node(run, node)
         timeline.log(node, "serves clients again")
     progress.mark_finished(workspace, node)
+
+
+def can_keep_data(workspace: Workspace, change: NodeChange) -> bool:
+    """Return whether a drain would move the node's data, although other copies can serve until it returns."""
+    groups = cluster_of(workspace.topology).members()
+    spared = [it.needed < len(it.nodes) for it in groups if it.runs_when_drained and change.node in it.nodes]
+    return bool(spared) and all(spared) and not change.replacing
 
 
 def stops_when_drained(workspace: Workspace, node: str) -> bool:

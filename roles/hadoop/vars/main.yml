@@ -24,7 +24,7 @@ __hadoop_settings:
   servers: "{{ hadoop_servers }}"
   nodes: "{{ hadoop_nodes }}"
   drained: "{{ hadoop_drained }}"
-  decommissioned: "{{ hadoop_decommissioned }}"
+  decommissioned: "{{ __hadoop_decommissioned }}"
   namenode_megabytes: "{{ hadoop_namenode_megabytes }}"
   kerberos: >-
     {{ {'realm': hadoop_kerberos.realm, 'config': hadoop_kerberos.config, 'hosts': hadoop_kerberos.hosts, 'authority': hadoop_authority,
@@ -74,3 +74,4 @@ __hadoop_commands:
     rmadmin: yarn.client.cli.RMAdminCLI
     jar: util.RunJar
   mapred: {job: mapred.JobClient}
+__hadoop_decommissioned: "{{ hadoop_decommissioned | reject('in', cluster_returning_nodes | default([])) | list }}"

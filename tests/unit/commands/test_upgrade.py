@@ -183,7 +183,7 @@ def test_the_last_node_is_undrained_after_an_interruption(tmp_path: Path, monkey
     (tmp_path / "topology.yml").write_text(TEXT)
     workspace, directed = Workspace.open(tmp_path), []
     progress.write_progress(workspace, ["lb1"], ["lb1"])
-    monkeypatch.setattr(turns, "direct_traffic", lambda new, _: directed.append(new.topology))
+    monkeypatch.setattr(turns, "direct_traffic", lambda new, *_: directed.append(new.topology))
     result = upgrade(tmp_path, "--release", "trixie", text=TEXT)
     assert "lb1  serves clients again" in result.stderr
     assert (directed, progress.unfinished_nodes(workspace)) == ([workspace.topology], ())

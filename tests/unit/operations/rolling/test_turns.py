@@ -53,7 +53,7 @@ class Cluster(list[str]):
         }.items():
             monkeypatch.setattr(turns, name, value)
 
-    def direct(self, workspace: Workspace, _: Options) -> None:
+    def direct(self, workspace: Workspace, *_: object) -> None:
         drained = [name for name, node in workspace.topology.nodes.items() if node.drained]
         self.append(f"drained: {' '.join(drained)}")
 
@@ -211,7 +211,7 @@ def test_a_tested_node_is_not_changed_again(cluster: Cluster, monkeypatch: pytes
     The interruption happens during the step that puts web1 back into service and drains web2.
     """
 
-    def direct(workspace: Workspace, options: Options) -> None:
+    def direct(workspace: Workspace, options: Options, *_: object) -> None:
         if workspace.topology.nodes["web2"].drained:
             raise KeyboardInterrupt
         cluster.direct(workspace, options)
@@ -226,3 +226,13 @@ def test_a_tested_node_is_not_changed_again(cluster: Cluster, monkeypatch: pytes
     change_nodes([cluster.turn("web2")], cluster.options, Timeline())
     assert cluster == ["drained: web2", "change web2", "check web2", "drained: "]
     assert not progress.unfinished_nodes(workspace)
+
+
+@pytest.mark.parametrize(
+    ("replication", "replacing", "expected"), [(2, False, True), (2, True, False), (1, False, False)]
+)
+def test_blocks_stay_on_a_node_that_returns_if_others_have_copies(tmp_path, replication, replacing, expected):
+    text = (ROOT / "tests/conformance/examples/hadoop.yml").read_text()
+    (tmp_path / "topology.yml").write_text(text.replace("replication: 2", f"replication: {replication}"))
+    change = NodeChange("n4", "changes", print, replacing=replacing)
+    assert turns.can_keep_data(Workspace.open(tmp_path), change) == expected
