@@ -72,7 +72,8 @@ def test_a_new_copy_starts_at_its_own_position_without_local_transactions(
     assert server.executed[:2] == ["STOP SLAVE", "SET GLOBAL gtid_slave_pos = 7-1-6,92-2-5"]
 
 
-def test_a_copy_applies_nothing_twice_if_its_former_source_still_sends(home, monkeypatch):
+@pytest.mark.usefixtures("home")
+def test_a_copy_applies_nothing_twice_if_its_former_source_still_sends(monkeypatch):
     class Applying(Server):
         def execute(self, sql, *values):
             if sql == "STOP SLAVE":
