@@ -54,9 +54,8 @@ def describe(answers: QueryResults) -> HadoopRow:
     for server, manager in MANAGERS.items():
         servers[server] = {node: views[manager].get(f"{server}s", {}).get(node) for node in places[server]}
     # A NameNode notices only after a while that a DataNode has stopped, and never if that one is decommissioned.
-    servers["datanode"] |= {
-        it: None for it in places["datanode"] if not outcomes[it].json({}).get("datanode", "up")
-    }
+    own: dict[str, dict[str, Any]] = {node: outcomes[node].json({}) for node in places["datanode"]}
+    servers["datanode"] |= {node: None for node, reply in own.items() if not reply.get("datanode", "up")}
     servers["nodemanager"] |= {it: "drained" for it in places["nodemanager"] if answers.topology.nodes[it].drained}
     return {
         "version": hadoop.version,

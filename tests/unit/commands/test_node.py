@@ -100,7 +100,7 @@ def test_a_drain_changes_the_load_balancers_first(
 ) -> None:
     steps: list[object] = []
 
-    def apply_stages(workspace: Workspace, _options: object, only: list[str], nodes: tuple[str, ...]) -> None:
+    def apply_stages(workspace: Workspace, _options: object, only: list[str], nodes, **_) -> None:
         steps.append((workspace.topology.nodes["web2"].drained, only, nodes))
         if fails:
             raise ClusterError("lb1: no certificate")
