@@ -63,6 +63,9 @@ class PackageUpgrade:
             node: [update for update in updates if not update.held] for node, updates in selected.items()
         }
         changing = [node for node, updates in installable.items() if updates or node in interrupted]
+        if not node_names:
+            message = "no node answers, so the updates are unknown"
+            raise ClusterError(message, hint="see: cluster status", code=Exit.UNREACHABLE)
         skipped = (
             {}
             if self.nodes

@@ -258,3 +258,11 @@ def test_the_topology_follows_a_machine_to_its_new_release(tmp_path: Path, syste
     (tmp_path / "topology.yml").write_text(MACHINES + system)
     change = release_upgrade.release_change(Workspace.open(tmp_path), "web1", "trixie")
     assert (change and change.topology.nodes["web1"].release) == ("trixie" if system else None)
+
+
+def test_a_cluster_that_does_not_answer_is_not_called_up_to_date(tmp_path, monkeypatch):
+    monkeypatch.setattr(package_upgrade, "gather", lambda *_: document(*document()["nodes"]))
+    monkeypatch.setattr(packages, "query_updates", lambda _: {})
+    result = upgrade(tmp_path)
+    assert "no node answers" in f"{result.stderr}{result.exception}"
+    assert result.exit_code != 0
